@@ -6,8 +6,8 @@
 
 #include "base/clock.h"
 #include "ctl-api.h"
-#include "previews.h"
 #include "internal/tenants.h"
+#include "previews.h"
 #include "sdk/alloc.h"
 #include "sdk/loss.h"
 #include "sdk/str.h"

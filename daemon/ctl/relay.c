@@ -157,7 +157,8 @@ int relay_call(Ctl *ctl, const char *method, const char *target, const MrTree *b
                 int r = api_get(ctl, path, &ret->body, tries == COPY_TRIES ? err : NULL);
                 /* The change has ended a deletion. */
                 if (r == -ENOENT && tries < COPY_TRIES &&
- mr_tree_get(mr_tree_find(change, "metadata.annotations", false), ANNOTATION_CONFIRM))
+                    mr_tree_get(mr_tree_find(change, "metadata.annotations", false),
+                                ANNOTATION_CONFIRM))
                         return 0;
                 if (tries == COPY_TRIES || (r >= 0 && has_patch(ret->body, change)))
                         return r < 0 ? r : check_in_force(ret->body, change, err);

@@ -98,10 +98,13 @@ static const Verb daily[] = {
          verb_rebalance,
          .examples = "rebalance my-cluster add-brokers 3\n"
                      "rebalance my-cluster approve"},
-        {"approve", "namespace", "KIND NAME TOKEN… | deletions TOKEN", "approve a loss that a change waits for",
+        {"approve", "namespace", "KIND NAME TOKEN… | deletions TOKEN",
+         "approve a loss that a change waits for",
          "'millctl list approvals' shows the tokens. Each approves exactly its loss, once.\n"
          "It also has one token for all deletions that wait in a namespace.\n",
-         verb_approve, .examples = "approve kafka my-cluster TOKEN\n" "approve -n shop deletions TOKEN"},
+         verb_approve,
+         .examples = "approve kafka my-cluster TOKEN\n"
+                     "approve -n shop deletions TOKEN"},
         {"delete", "filename recursive namespace no-wait timeout dry-run",
          "-f FILE|DIR|-… | KIND NAME…",
          "delete resources; storage stays unless the spec says otherwise", NULL, verb_delete,
@@ -117,8 +120,10 @@ static const Verb changes[] = {
         {"annotate", "namespace", "KIND NAME… KEY=VALUE…",
          "set annotations, or remove them with KEY-", NULL, verb_annotate,
          .examples = "annotate kafka my-cluster example.com/team=shop"},
-        {"decline", "namespace", "deletions TOKEN", "keep the topics and users whose deletion waits",
-         "Their resources go, and Kafka stays unchanged. 'millctl list approvals' shows the token.\n",
+        {"decline", "namespace", "deletions TOKEN",
+         "keep the topics and users whose deletion waits",
+         "Their resources go, and Kafka stays unchanged. 'millctl list approvals' shows the "
+         "token.\n",
          verb_decline, .examples = "decline -n shop deletions TOKEN"},
         {"withdraw", "namespace", "NODE | KIND NAME [TOKEN…]",
          "take back requests and unused approvals",

@@ -36,7 +36,7 @@ typedef struct MrNotes {
         /* Of a tenant: */
         const char *note;
         const char *kept_access; /* a deletion says this instead of a loss of rights; may be NULL */
-        const char *doubt; /* why its deletion needs an approval, as a clause; may be NULL */
+        const char *doubt;       /* why its deletion needs an approval, as a clause; may be NULL */
         bool needs_secret_first; /* it takes over entities, and must not if its Secret is refused */
         MrStrings unwritten;   /* subjects that its cluster must not change before it is written */
         const MrTree *revoked; /* see MR_REVOKED in tenant-leaving.h; may be NULL */

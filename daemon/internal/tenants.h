@@ -58,7 +58,8 @@ static inline bool mr_deletion_waits(const MrResource *tenant) {
 
         if (mr_tree_get(status, MR_APPROVALS_KEY))
                 return entry && !mr_tree_get(entry, "approvedBy");
-        return mr_streq(mr_tree_find_string(status, "conditions[Ready].reason"), MR_UNCONFIRMED_DELETION);
+        return mr_streq(mr_tree_find_string(status, "conditions[Ready].reason"),
+                        MR_UNCONFIRMED_DELETION);
 }
 
 /* --- A status may be older than the system, as after a restore. Where the system differs from what

@@ -21,7 +21,6 @@
 #define ANNOTATION_CONFIRM "millrace.io/confirm-deletion"
 /* A label of resources that the daemon created for an entity. A file may take those over. */
 
-
 /* On a Secret: reissue its certificate, or replace an authority's key. */
 #define ANNOTATION_RENEW "strimzi.io/force-renew"
 #define ANNOTATION_REPLACE "strimzi.io/force-replace"

@@ -162,7 +162,7 @@ const Asked *approvals_ask(MrArena *arena, Asked **list, const MrFacts *facts,
                          .reason = mr_arena_strdup(arena, approval.reason),
                          .subject = mr_arena_strdup(arena, approval.subject ?: ""),
                          .loss = bounded(arena, approval.loss),
-.causes = mr_arena_strdup(arena, approval.causes)};
+                         .causes = mr_arena_strdup(arena, approval.causes)};
         decide(arena, facts, fact, *list);
         return *list;
 }

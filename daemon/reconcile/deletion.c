@@ -55,8 +55,8 @@ const char *deletion_usage_text(const MrTree *usage, MrArena *arena) {
         if (mr_tree_get_bool(usage, "written", false))
                 mr_buf_puts(&text, ", written in the last minute");
         if (mr_tree_size(groups) > 0)
-                mr_buf_printf(&text, ", read by the group%s %s", mr_tree_size(groups) > 1 ? "s" : "",
-                              mr_names_text(arena, groups));
+                mr_buf_printf(&text, ", read by the group%s %s",
+                              mr_tree_size(groups) > 1 ? "s" : "", mr_names_text(arena, groups));
         return mr_arena_strdup(arena, mr_buf_text(&text));
 }
 
@@ -104,7 +104,8 @@ static const char *is_misspelled(const DeletionFacts *facts, MrArena *arena) {
 }
 
 static const char *is_imported(const DeletionFacts *facts, MrArena *arena _unused_) {
-        return facts->resource->is_deleted && mr_pairs_get(&facts->resource->labels, MR_IMPORTED_LABEL)
+        return facts->resource->is_deleted &&
+                               mr_pairs_get(&facts->resource->labels, MR_IMPORTED_LABEL)
                        ? "the resource was imported, so an application may still need the data"
                        : NULL;
 }
@@ -115,7 +116,8 @@ static const char *is_doubted(const DeletionFacts *facts, MrArena *arena _unused
 
 static const char *is_one_of_many(const DeletionFacts *facts, MrArena *arena _unused_) {
         if (facts->has_data && deletions_are_many((DeletionCount){facts->n_with_data}))
-                return "five or more with messages were deleted in its namespace within ten minutes";
+                return "five or more with messages were deleted in its namespace within ten "
+                       "minutes";
         if (!deletions_are_many(facts->count))
                 return NULL;
         return mr_tenant_is_leaving(facts->resource)
@@ -139,7 +141,8 @@ static const char *is_unchecked(const DeletionFacts *facts, MrArena *arena) {
         const char *error = mr_tree_get_string(facts->usage, "error");
 
         return facts->has_data && error
-                       ? mr_arena_strf(arena, "it may be in use, which cannot be checked (%s)", error)
+                       ? mr_arena_strf(arena, "it may be in use, which cannot be checked (%s)",
+                                       error)
                        : NULL;
 }
 
@@ -176,10 +179,11 @@ static MrApproval approval_of(const DeletionFacts *facts, const char *names, con
                                 "resource would be deleted; a change of its spec creates it again"};
         return (MrApproval){
                 MR_DELETE_IN_CLUSTER, facts->resource->name, names,
-                mr_arena_strf(arena,
-                              "%s%s%s%s would be deleted, and %s; the annotation " ANNOTATION_CONFIRM
-                              "=false leaves the cluster unchanged",
-                              facts->entities, usage ? " (" : "", usage ?: "", usage ? ")" : "", why),
+                mr_arena_strf(
+                        arena,
+                        "%s%s%s%s would be deleted, and %s; the annotation " ANNOTATION_CONFIRM
+                        "=false leaves the cluster unchanged",
+                        facts->entities, usage ? " (" : "", usage ?: "", usage ? ")" : "", why),
                 .causes = names};
 }
 

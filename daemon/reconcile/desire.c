@@ -19,6 +19,7 @@
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
 #include "reconcile/secrets/withhold.h"
+#include "reconcile/status/carry.h"
 #include "reconcile/transfer/adoption/adoption.h"
 #include "reconcile/transfer/relocation.h"
 #include "reconcile/transfer/transfer.h"
@@ -305,12 +306,11 @@ Desire *desire_new(void) {
         return desire;
 }
 
-Desire *desire_new_unchanged(const MrResource *resource, const MrFacts *facts) {
+Desire *desire_new_unchanged(const MrResource *resource) {
         Desire *desire = desire_new();
 
         desire->owner = mr_owner_key(desire->arena, resource);
-        _cleanup_(mr_tree_freep) MrTree *stored =
-                mr_json_parse(mr_facts_remembered(facts, desire->owner));
+        const MrTree *stored = mr_resource_status(resource);
         for (size_t i = 0; i < mr_tree_size(stored); i++)
                 mr_tree_set(desire->status, mr_tree_key(stored, i),
                             mr_tree_copy(mr_tree_at(stored, i)));
@@ -332,6 +332,7 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
 
         if (r < 0)
                 return r;
+        status_carry_records(&document->resource, (*ret)->status);
         work_answer(&document->resource, *ret);
         stop_decide(&document->resource, facts, *ret);
         outage_note_rest(facts, *ret);

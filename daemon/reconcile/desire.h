@@ -48,7 +48,7 @@ typedef struct DesireInput {
 
 Desire *desire_new(void);
 /* It wants nothing, and keeps the stored status, which another operator may read. */
-Desire *desire_new_unchanged(const MrResource *resource, const MrFacts *facts);
+Desire *desire_new_unchanged(const MrResource *resource);
 /* Whether other work must end before a deletion of the resource begins. */
 bool desire_defers_deletion(const Desire *desire);
 /* Writes `procedure` into `status`. */

@@ -19,7 +19,7 @@ typedef struct MrApproval {
         const char *subject; /* the node, claim or option */
         /* Tells this loss from a later one, and never changes by itself. May be NULL. */
         const char *identity;
-        const char *loss; /* what would be lost, in words; the token does not depend on it */
+        const char *loss;   /* what would be lost, in words; the token does not depend on it */
         const char *causes; /* the status keeps this text for later passes; may be NULL */
 } MrApproval;
 

@@ -102,7 +102,20 @@ typedef enum MrFieldFlags {
         MR_CLASS = 1U << 15,     /* how volumes of a storage class are made */
         MR_COMPANION = 1U << 16, /* a separate process whose work the daemon does itself */
         MR_SECTION = 1U << 17, /* a TREE that another operand owns; refused while none is loaded */
+        /* A record that the core does not carry forward: each pass writes all that still holds. */
+        MR_REWRITTEN = 1U << 18,
 } MrFieldFlags;
+
+/* A record is a field of a status that later passes read. The core carries it forward until a pass
+ * gives it another value, or null to remove it. A restore can lose any record, so its row says what
+ * follows. None of that may delete messages, revive access or leave a limit lowered. */
+typedef enum MrIfLost {
+        MR_NOT_A_RECORD,
+        MR_LOST_OBSERVED_AGAIN,  /* the nodes or the system still show it */
+        MR_LOST_TAKEN_FROM_SPEC, /* the spec of that time counts as the one in force */
+        MR_LOST_STARTS_OVER,     /* a wait, a count or a procedure begins again */
+        MR_LOST_ASKS,            /* the step that it allowed waits for the user */
+} MrIfLost;
 
 #define MR_CONCERNS                                                                                \
         (MR_POD | MR_SERVICE | MR_METADATA | MR_BUDGET | MR_PROBE | MR_CHOICE | MR_CLASS |         \
@@ -154,6 +167,7 @@ struct MrField {
          * decoding. It fails with a path relative to the object. */
         int (*rule)(const void *object, MrError *err);
         const MrCheck *checks; /* of this OBJECT or of each element of this LIST; may be NULL */
+        MrIfLost if_lost;      /* makes a field at the top of a status a record */
 };
 
 /* Refuses a member of the wrong C type at compile time and yields its offset. */

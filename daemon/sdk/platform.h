@@ -89,7 +89,8 @@ typedef void (*MrChanged)(void *userdata, const char *ns, const char *name);
 /* Reports each change of the platform's copy of a generated secret, so that the daemon can recover
  * it. `secret` is NULL if it is gone, or a map: values (text; base64 for keys ending in ".p12"),
  * labels, notes (maps), signs (an authority's signing key), owner (the key of its resource),
- * arrived (the object was created, not edited), and edited (a list of the keys whose values someone else has set). */
+ * arrived (the object was created, not edited), and edited (a list of the keys whose values someone
+ * else has set). */
 typedef void (*MrKept)(void *userdata, const char *ns, const char *name, const MrTree *secret);
 /* The platform cannot continue, and earlier decisions may be stale. The core closes it soon and may
  * reopen it. */
@@ -289,6 +290,6 @@ struct MrPlatformOps {
         /* May be NULL. Whether all resources of a kind in a namespace are being deleted, with the
          * namespace or with the kind. Returns false until it has an answer from after `since_usec`,
          * by the monotonic clock. Then `ret` is a static clause that says which, or NULL. */
-        bool (*find_closing)(MrPlatform *platform, const char *kind, const char *ns, uint64_t since_usec,
-                             const char **ret);
+        bool (*find_closing)(MrPlatform *platform, const char *kind, const char *ns,
+                             uint64_t since_usec, const char **ret);
 };

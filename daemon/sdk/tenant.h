@@ -56,8 +56,8 @@ char *mr_entity_hide(const char *text, const MrTree *hidden);
 
 /* A kind that is only described, by the names of entities that hold data. The body is {messages,
  * bytes, end, written, groups, error}. `end` changes with each write, `written` says that a message
- * is from the last MR_USAGE_SEC, and `groups` is the set of those that read it now. What could not be
- * read is absent, and `error` says why. */
+ * is from the last MR_USAGE_SEC, and `groups` is the set of those that read it now. What could not
+ * be read is absent, and `error` says why. */
 #define MR_USAGE "Usage"
 #define MR_USAGE_SEC 60
 

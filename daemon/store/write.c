@@ -276,7 +276,8 @@ static bool deletion_is_held(const StoreResource *stored) {
 
         return stored->is_deleting && !mr_streq(stored->source, STORE_SOURCE_PLATFORM) &&
                (mr_deletion_waits(&tenant) ||
-                mr_streq(mr_tree_find_string(stored->tree, "status.conditions[Ready].reason"), MR_IN_USE));
+                mr_streq(mr_tree_find_string(stored->tree, "status.conditions[Ready].reason"),
+                         MR_IN_USE));
 }
 
 /* Like write_change(), for an apply. An empty `stored` means that the resource is new. */

@@ -470,8 +470,8 @@ int kubernetes_record(MrPlatform *platform, const MrTree *resource) {
         return watched ? watched_record(watched, resource) : -ENOENT;
 }
 
-bool kubernetes_find_closing(MrPlatform *platform, const char *kind, const char *ns, uint64_t since_usec,
-                             const char **ret) {
+bool kubernetes_find_closing(MrPlatform *platform, const char *kind, const char *ns,
+                             uint64_t since_usec, const char **ret) {
         Followed *followed = platform->follow ? follow_find_kind(platform->follow, kind) : NULL;
 
         *ret = NULL;

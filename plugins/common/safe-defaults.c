@@ -64,8 +64,7 @@ static Past past_of(const MrResource *resource, const MrFacts *facts) {
         return claims == PAST_NONE && has_run ? PAST_UNMARKED : claims;
 }
 
-/* Its nodes or its data are elsewhere, so nothing may be observed yet. */
-static bool comes_from_elsewhere(const MrResource *resource, const MrFacts *facts) {
+bool safe_defaults_is_from_elsewhere(const MrResource *resource, const MrFacts *facts) {
         return mr_adoption_phase(facts) != MR_ADOPTION_NONE ||
                mr_tree_find(resource->tree, "spec.inherited", false) ||
                mr_pairs_get(&resource->annotations, MR_FOREIGN_ANNOTATION) ||
@@ -75,7 +74,8 @@ static bool comes_from_elsewhere(const MrResource *resource, const MrFacts *fact
 bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts) {
         const Past past = past_of(resource, facts);
 
-        return past == PAST_MARKED || (past == PAST_NONE && !comes_from_elsewhere(resource, facts));
+        return past == PAST_MARKED ||
+               (past == PAST_NONE && !safe_defaults_is_from_elsewhere(resource, facts));
 }
 
 /* Until Kafka has answered, a user may still put the volumes of a restore in place. So the status
@@ -84,7 +84,7 @@ void safe_defaults_mark(const MrResource *resource, const MrFacts *facts, MrDesi
         if (!safe_defaults_apply(resource, facts))
                 return;
         mr_parts_mark_defaults(out->parts);
-        if (shows_a_run(out->status))
+        if (shows_a_run(out->status) || shows_a_run(mr_resource_status(resource)))
                 mr_tree_set_bool(out->status, SAFE_DEFAULTS_KEY, true);
 }
 

@@ -10,13 +10,15 @@
 
 #define SAFE_DEFAULTS_KEY "safeDefaults"
 #define SAFE_DEFAULTS_ROW                                                                          \
-        MR_BOOL(SAFE_DEFAULTS_KEY, MrUnread, word,                                                 \
+        MR_BOOL(SAFE_DEFAULTS_KEY, MrUnread, word, .if_lost = MR_LOST_OBSERVED_AGAIN,              \
                 .doc = "It was created empty by millrace 0.9 or later, so all safe defaults "      \
                        "apply.")
 
 /* For a resource with nodes: a cluster, workers or a bridge. The answer never changes during its
  * life. It is false after an adoption, a relocation, or a restore from volumes. */
 bool safe_defaults_apply(const MrResource *resource, const MrFacts *facts);
+/* Its nodes or its data are elsewhere, so nothing may be observed yet. */
+bool safe_defaults_is_from_elsewhere(const MrResource *resource, const MrFacts *facts);
 /* Keeps that answer for later passes. Call it when the status is complete. */
 void safe_defaults_mark(const MrResource *resource, const MrFacts *facts, MrDesired *out);
 

@@ -35,7 +35,8 @@ typedef struct ConnectHome {
                .doc = "Options of the workers. Addresses, security and plugin.path are set by "    \
                       "millrace; options that touch them are left out with a warning.")
 #define IN_FORCE_ROW                                                                               \
-        MR_TREE("inForce", MrUnread, tree, .flags = MR_ONLY_MAP,                                   \
+        MR_TREE("inForce", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN, \
+                .if_lost = MR_LOST_TAKEN_FROM_SPEC,                                 \
                 .doc = "Where the workers keep their state, and whether they have had connectors.")
 /* clang-format on */
 

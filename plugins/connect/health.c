@@ -23,13 +23,11 @@ static const char *why_unready(const Workers *workers, const MrTree *view, const
                      : "it has not been checked yet";
 }
 
-/* The list stays while no worker answers. The core expands references in a status. */
-static void report_plugins(const Workers *workers, const MrTree *view, MrTree *status) {
+/* The core expands references in a status. */
+static void report_plugins(const MrTree *view, MrTree *status) {
         const MrTree *plugins = mr_tree_get(view, "plugins");
         _cleanup_buf_ MrBuf text = {};
 
-        plugins = plugins ? plugins
-                          : mr_tree_find(workers->resource->tree, "status.connectorPlugins", false);
         mr_json_write(plugins, 0, &text);
         if (mr_tree_size(plugins) > 0 && !strstr(text.data, "@{"))
                 mr_tree_set(status, "connectorPlugins", mr_tree_copy(plugins));
@@ -55,6 +53,6 @@ void connect_look(const RestTls *tls, MrDesired *ret) {
         if (mr_assumed(workers->facts))
                 mr_tree_set_int(mr_tree_need_map(mr_assumed(workers->facts)->views, CONNECT_PROBE),
                                 "connectors", 1);
-        report_plugins(workers, view, ret->status);
+        report_plugins(view, ret->status);
         ret->sweep_ms = SWEEP_MS;
 }

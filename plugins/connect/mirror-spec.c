@@ -142,7 +142,7 @@ static const MrField status_fields[] = {
         URL_ROW,
         IN_FORCE_ROW,
         MR_LIST("connectorPlugins", MrUnread, list, MrUnread, connector_plugin_fields,
-                .doc = "Connectors that the workers can run."),
+                .if_lost = MR_LOST_OBSERVED_AGAIN, .doc = "Connectors that the workers can run."),
         MR_TREE("connectors", MrUnread, tree, .flags = MR_ONLY_LIST,
                 .doc = "State of each connector and its tasks, as Connect reports it."),
         MR_LIST("autoRestartStatuses", MrUnread, list, MrUnread, connector_restart_status_fields,

@@ -47,7 +47,7 @@ static const MrField status_fields[] = {
         URL_ROW,
         IN_FORCE_ROW,
         MR_LIST("connectorPlugins", MrUnread, list, MrUnread, connector_plugin_fields,
-                .doc = "Connectors that the workers can run."),
+                .if_lost = MR_LOST_OBSERVED_AGAIN, .doc = "Connectors that the workers can run."),
         {},
 };
 

@@ -111,7 +111,8 @@ const MrAnnotation kafka_annotations[] = {
                 "`two-way` keeps two-way sync for a topic that a GitOps tool tracks"},
         {"millrace.io/confirm-first-sync", .value = "true", .kinds = "KafkaTopic KafkaUser",
          .doc = "accepts fewer replicas or a shorter retention for an [existing "
-                "topic](topics.md#managing-an-existing-topic), and a new password or fewer ACLs for an existing user"},
+                "topic](topics.md#managing-an-existing-topic), and a new password or fewer ACLs "
+                "for an existing user"},
         {"millrace.io/topic-id", .kinds = "KafkaTopic",
          .doc = "accepts a topic that was [created again](topics.md#deleting-topics) by another "
                 "client"},

@@ -1,5 +1,5 @@
-/* millctl approve deletions, and millctl decline deletions. Their token is a digest of the tokens of
- * a namespace's waiting deletions, so it covers only the list that the user has seen. */
+/* millctl approve deletions, and millctl decline deletions. Their token is a digest of the tokens
+ * of a namespace's waiting deletions, so it covers only the list that the user has seen. */
 
 #include "ctl/verbs/deletions.h"
 
@@ -19,7 +19,8 @@ static int add_kind(Ctl *ctl, const MrKind *kind, const char *ns, MrTree *all, M
                 if (!token || !mr_deletion_waits(&tenant))
                         continue;
                 MrTree *entry = mr_tree_need_map(
-                        mr_tree_need_map(all, mr_tree_find_string(item, "metadata.namespace") ?: api_namespace(ctl)),
+                        mr_tree_need_map(all, mr_tree_find_string(item, "metadata.namespace")
+                                                      ?: api_namespace(ctl)),
                         token);
                 mr_tree_set_string(entry, "kind", kind->name);
                 mr_tree_set_string(entry, "name", mr_tree_find_string(item, "metadata.name"));
@@ -55,7 +56,8 @@ int deletions_print_commands(Ctl *ctl, MrError *err) {
                         fprintf(ctl->out,
                                 "# The %zu deletions of the namespace %s\n"
                                 "  to approve all: millctl approve -n %s deletions %s\n"
-                                "  to delete only the resources: millctl decline -n %s deletions %s\n",
+                                "  to delete only the resources: millctl decline -n %s deletions "
+                                "%s\n",
                                 mr_tree_size(waiting), ns, ns, token, ns, token);
         }
         return r;
@@ -68,18 +70,21 @@ int deletions_answer(Ctl *ctl, DeletionAnswer answer) {
         char digest[MR_DIGEST_MAX];
 
         if (options->n_arguments != 2 || !mr_streq(options->arguments[0], "deletions"))
-                return ctl_misused(ctl, "write 'deletions TOKEN', as 'millctl list approvals' prints it");
+                return ctl_misused(
+                        ctl, "write 'deletions TOKEN', as 'millctl list approvals' prints it");
         int r = read_waiting(ctl, api_namespace(ctl), all, &err);
         const MrTree *waiting = mr_tree_get(all, api_namespace(ctl));
         if (r >= 0 && (!waiting || !mr_streq(token_of(waiting, digest), options->arguments[1])))
                 r = mr_fail(&err, MR_INVALID, NULL,
-                            "the token is not that of the deletions that wait now in the namespace %s, so "
+                            "the token is not that of the deletions that wait now in the namespace "
+                            "%s, so "
                             "nothing was changed; see 'millctl list approvals'",
                             api_namespace(ctl));
         for (size_t i = 0; r >= 0 && i < mr_tree_size(waiting); i++) {
                 const MrTree *entry = mr_tree_at(waiting, i);
-                const Name name = {.kind = registry_find(ctl->registry, mr_tree_get_string(entry, "kind")),
-                                   .name = mr_tree_get_string(entry, "name")};
+                const Name name = {
+                        .kind = registry_find(ctl->registry, mr_tree_get_string(entry, "kind")),
+                        .name = mr_tree_get_string(entry, "name")};
                 r = answer(ctl, &name, mr_tree_key(waiting, i), &err);
         }
         return r < 0 ? ctl_fail(ctl, &err) : CTL_OK;

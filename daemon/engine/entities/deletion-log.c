@@ -19,14 +19,16 @@
 
 static MrTree *log_of(System *system) {
         _cleanup_(mr_tree_freep) MrTree *stored = NULL;
-        const MrTree *saved = mr_tree_get(mr_resource_status(system_resource(system)), MR_DELETIONS_KEY);
+        const MrTree *saved =
+                mr_tree_get(mr_resource_status(system_resource(system)), MR_DELETIONS_KEY);
 
         if (system->deletions)
                 return system->deletions;
         if (!system->cluster)
-                (void) store_remembered(system->tenants->args->store, STANDALONE_KEY, &stored, NULL);
-        system->deletions =
-                saved ? mr_tree_copy(saved) : mr_json_parse(mr_tree_get_string(stored, STANDALONE_KEY));
+                (void) store_remembered(system->tenants->args->store, STANDALONE_KEY, &stored,
+                                        NULL);
+        system->deletions = saved ? mr_tree_copy(saved)
+                                  : mr_json_parse(mr_tree_get_string(stored, STANDALONE_KEY));
         if (mr_tree_type(system->deletions) != MR_TREE_MAP) {
                 mr_tree_free(system->deletions);
                 system->deletions = mr_tree_new_map();
@@ -74,8 +76,8 @@ static int save(System *system, const MrTree *log) {
         mr_tree_remove(status, MR_DELETIONS_KEY);
         if (mr_tree_size(log) > 0)
                 mr_tree_set(status, MR_DELETIONS_KEY, mr_tree_copy(log));
-        return store_update_status(store, cluster->kind->name, cluster->ns, cluster->name, status, 0,
-                                   NULL);
+        return store_update_status(store, cluster->kind->name, cluster->ns, cluster->name, status,
+                                   0, NULL);
 }
 
 void system_save_deletions(System *system) {
@@ -106,7 +108,8 @@ static void drop_oldest(MrTree *scope, const char *except) {
         int64_t least = INT64_MAX;
 
         MR_TREE_EACH (entry, scope)
-                if (mr_tree_int(entry, 0) < least && !mr_streq(mr_tree_key(scope, entry_at), except)) {
+                if (mr_tree_int(entry, 0) < least &&
+                    !mr_streq(mr_tree_key(scope, entry_at), except)) {
                         least = mr_tree_int(entry, 0);
                         oldest = entry_at;
                 }
@@ -146,7 +149,8 @@ void tenant_count_deletion(Tenant *tenant, DeletionFacts *facts) {
                 tenant->deleted_usec = system->deleted_usec = now_usec();
         const size_t living = count_living(system, resource->kind);
         if (resource->is_deleted && !tenant_data_entry(tenant)) {
-                facts->count = enter(system, log_of(system), resource->kind->name, resource, &living);
+                facts->count =
+                        enter(system, log_of(system), resource->kind->name, resource, &living);
                 return;
         }
         system->bursts = system->bursts ?: mr_tree_new_map();
@@ -155,7 +159,8 @@ void tenant_count_deletion(Tenant *tenant, DeletionFacts *facts) {
                 return;
         facts->n_with_data = enter(system, log_of(system), scope, resource, NULL).n;
         id_of(resource, id);
-        facts->waited_sec = age_of(mr_tree_get(mr_tree_get(log_of(system), scope), id), now_realtime_sec());
+        facts->waited_sec =
+                age_of(mr_tree_get(mr_tree_get(log_of(system), scope), id), now_realtime_sec());
 }
 
 void tenant_uncount_deletion(const Tenant *tenant) {
@@ -179,7 +184,8 @@ void system_count_proposed(System *system, const Documents *proposed, DeletionFa
         facts->n_with_data = mr_tree_size(mr_tree_get(log_of(system), scope));
         for (size_t i = 0; i < proposed->n; i++) {
                 const MrResource *other = &proposed->items[i]->resource;
-                const Tracked *known = cache_get(system->tenants->cache, other->kind->name, other->ns, other->name);
+                const Tracked *known = cache_get(system->tenants->cache, other->kind->name,
+                                                 other->ns, other->name);
                 if (other->kind != resource->kind || !other->is_deleted || !known ||
                     known->tenant->system != system || known->tenant->deleted_usec ||
                     mr_pairs_get(&other->annotations, ANNOTATION_CONFIRM) ||
@@ -187,6 +193,7 @@ void system_count_proposed(System *system, const Documents *proposed, DeletionFa
                         continue;
                 const Entry *data = tenant_data_entry(known->tenant);
                 facts->count.n++;
-                facts->n_with_data += data && data->usage && mr_tree_get_int(data->usage->body, "messages", 1) > 0;
+                facts->n_with_data += data && data->usage &&
+                                      mr_tree_get_int(data->usage->body, "messages", 1) > 0;
         }
 }

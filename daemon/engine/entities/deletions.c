@@ -76,26 +76,29 @@ static bool find_closing(const Tenant *tenant, DeletionFacts *facts) {
         const bool is_old = now_usec() > tenant->deleted_usec + FRESH_USEC;
 
         return !ops->find_closing || !tenant->is_of_platform || !facts->usage ||
-               ops->find_closing(observer_platform(tenant->tenants->observer), tenant->tracked->kind->name,
-                                 tenant->tracked->ns, is_old ? now_usec() - FRESH_USEC : tenant->deleted_usec,
+               ops->find_closing(observer_platform(tenant->tenants->observer),
+                                 tenant->tracked->kind->name, tenant->tracked->ns,
+                                 is_old ? now_usec() - FRESH_USEC : tenant->deleted_usec,
                                  &facts->closing);
 }
 
 /* What a deletion that may go still waits for, or NULL. Only a second reading shows a client that
  * writes messages with old timestamps. */
 static const char *why_early(const Tenant *tenant, const DeletionFacts *facts) {
-        const System *system = tenant->system;
+        System *system = tenant->system;
         const Usage *usage = facts->usage ? tenant_data_entry(tenant)->usage : NULL;
         const uint64_t now = now_usec();
 
         if (now < system->deleted_usec + PAUSE_USEC)
                 return "deletions are delayed by 2 s, in case many more follow";
-        if (facts->has_data &&
-            (!usage || usage->seen_usec < usage->first_usec + PAUSE_USEC / 2 || now > usage->seen_usec + fresh_usec(tenant)))
+        if (facts->has_data && (!usage || usage->seen_usec < usage->first_usec + PAUSE_USEC / 2 ||
+                                now > usage->seen_usec + fresh_usec(tenant)))
                 return "the deletion waits for a check whether clients use the data";
         if ((facts->has_data || !facts->usage) && now < tenant->deleted_usec + SAVE_PATIENCE_USEC &&
             (system->has_new_deletions ||
-             (system->cluster && !observer_has_saved(system->tenants->observer, system_resource(system)))))
+             (system->cluster &&
+              !observer_has_saved_record(system->tenants->observer, system_resource(system),
+                                         MR_DELETIONS_KEY, &system->saved_deletions))))
                 return "the count of recent deletions is saved first";
         return NULL;
 }
@@ -110,18 +113,21 @@ static const char *delay(const Tenant *tenant, Plan *plan, const char *reason, c
 static const char *delay_text(const DeletionFacts *facts, const char *why, MrArena *arena) {
         const char *usage = deletion_usage_text(facts->usage, arena);
 
-        return mr_arena_strf(arena,
-                             "the deletion of %s%s%s%s waits, because %s; it goes on by itself if that "
-                             "ends within five minutes, and else needs an approval",
-                             facts->entities, usage ? " (" : "", usage ?: "", usage ? ")" : "", why);
+        return mr_arena_strf(
+                arena,
+                "the deletion of %s%s%s%s waits, because %s; it goes on by itself if that "
+                "ends within five minutes, and else needs an approval",
+                facts->entities, usage ? " (" : "", usage ?: "", usage ? ")" : "", why);
 }
 
 /* Its next pass sees no entity, and ends the deletion. */
 static const char *keep(Tenant *tenant, const DeletionFacts *facts, const char *why, Plan *plan) {
-        const char *text = mr_arena_strf(plan_arena(plan), "%s stays in the cluster: %s was deleted while %s",
-                                         facts->entities, tenant->tracked->key, why);
+        const char *text =
+                mr_arena_strf(plan_arena(plan), "%s stays in the cluster: %s was deleted while %s",
+                              facts->entities, tenant->tracked->key, why);
 
-        emitter_warning(tenant->tenants->emitter, tenant->system->cluster ?: tenant->tracked, "NotDeleted", text);
+        emitter_warning(tenant->tenants->emitter, tenant->system->cluster ?: tenant->tracked,
+                        "NotDeleted", text);
         tenant_uncount_deletion(tenant);
         tenant->is_kept = true;
         workqueue_add(tenant->tracked, 0, "its entities stay");
@@ -130,8 +136,8 @@ static const char *keep(Tenant *tenant, const DeletionFacts *facts, const char *
 }
 
 /* Returns whether it waits. */
-static bool ask(const Tenant *tenant, MrApproval approval, const Desire *desire, const MrFacts *facts,
-                Plan *plan) {
+static bool ask(const Tenant *tenant, MrApproval approval, const Desire *desire,
+                const MrFacts *facts, Plan *plan) {
         const Wait *waits = plan_approval_wait(plan, facts, approval);
 
         if (!waits)
@@ -154,11 +160,13 @@ static bool ask(const Tenant *tenant, MrApproval approval, const Desire *desire,
 
 static const char *judge(Tenant *tenant, const Desire *desire, const MrFacts *all, Plan *plan) {
         const MrResource *resource = &tenant->tracked->document->resource;
-        DeletionFacts facts = deletion_facts(tenant->tenants->args->registry, resource, all, desire->parts, plan);
+        DeletionFacts facts =
+                deletion_facts(tenant->tenants->args->registry, resource, all, desire->parts, plan);
 
         tenant_count_deletion(tenant, &facts);
-        facts.is_system_empty = !tenant->is_deleted &&
-                                !has_ordinary_entity(&tenant->system->inventory, tenant->entries[0]->kind);
+        facts.is_system_empty =
+                !tenant->is_deleted &&
+                !has_ordinary_entity(&tenant->system->inventory, tenant->entries[0]->kind);
         const bool knows_closing = find_closing(tenant, &facts);
         const DeletionVerdict verdict = deletion_judge(&facts, plan_arena(plan));
         if (verdict.fate == DELETION_KEEPS)
@@ -169,15 +177,18 @@ static const char *judge(Tenant *tenant, const Desire *desire, const MrFacts *al
             ask(tenant, verdict.approval, desire, all, plan))
                 return MR_UNCONFIRMED_DELETION;
         if (verdict.fate == DELETION_IS_DELAYED)
-                return delay(tenant, plan, MR_IN_USE, delay_text(&facts, verdict.why, plan_arena(plan)),
+                return delay(tenant, plan, MR_IN_USE,
+                             delay_text(&facts, verdict.why, plan_arena(plan)),
                              IN_USE_RECHECK_USEC);
         const uint64_t pause_ends = tenant->system->deleted_usec + PAUSE_USEC, now = now_usec();
         const char *early = why_early(tenant, &facts);
         if (early)
-                return delay(tenant, plan, "Deleting", early, now < pause_ends ? pause_ends - now : SEC / 2);
+                return delay(tenant, plan, "Deleting", early,
+                             now < pause_ends ? pause_ends - now : SEC / 2);
         return knows_closing ? NULL
                              : delay(tenant, plan, "Deleting",
-                                     "the deletion waits until the API server tells whether its namespace or "
+                                     "the deletion waits until the API server tells whether its "
+                                     "namespace or "
                                      "its CRD is being deleted; the annotation " ANNOTATION_CONFIRM
                                      " answers instead",
                                      PAUSE_USEC);
@@ -196,8 +207,10 @@ const char *tenant_guard_deletion(Tenant *tenant, const Desire *desire, const Mr
         }
         /* The cluster may answer until its next pass, and its storage may be kept. */
         if (tenant->system->cluster && system_resource(tenant->system)->is_deleted) {
-                plan_hold(plan, plan_waitf(plan, (Wait){WAIT_STEP, "ClusterDeleted"},
-                                           "its cluster is being deleted, so the cluster stays unchanged"));
+                plan_hold(
+                        plan,
+                        plan_waitf(plan, (Wait){WAIT_STEP, "ClusterDeleted"},
+                                   "its cluster is being deleted, so the cluster stays unchanged"));
                 return "Deleting";
         }
         return judge(tenant, desire, facts, plan);
@@ -210,11 +223,14 @@ void tenant_preview_deletion(Tenants *tenants, const Tracked *trial, const Desir
 
         if (!system || !deletion_needs_verdict(tenants->args->registry, resource, plan))
                 return;
-        DeletionFacts facts = deletion_facts(tenants->args->registry, resource, all, desire->parts, plan);
+        DeletionFacts facts =
+                deletion_facts(tenants->args->registry, resource, all, desire->parts, plan);
         system_count_proposed(system, trial->instead, &facts);
         const DeletionVerdict verdict = deletion_judge(&facts, plan_arena(plan));
         if (verdict.fate == DELETION_ASKS)
-                mr_parts_warn(desire->parts, MR_UNCONFIRMED_DELETION, "the deletion would wait for an approval, because %s", verdict.why);
+                mr_parts_warn(desire->parts, MR_UNCONFIRMED_DELETION,
+                              "the deletion would wait for an approval, because %s", verdict.why);
         else if (verdict.fate == DELETION_IS_DELAYED)
-                mr_parts_warn(desire->parts, MR_IN_USE, "%s", delay_text(&facts, verdict.why, plan_arena(plan)));
+                mr_parts_warn(desire->parts, MR_IN_USE, "%s",
+                              delay_text(&facts, verdict.why, plan_arena(plan)));
 }

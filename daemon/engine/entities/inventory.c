@@ -115,7 +115,8 @@ bool entry_see(Entry *entry, const MrTree *body) {
         return true;
 }
 
-/* Clients choose the timestamps of their messages, so a log that has grown counts as written too. */
+/* Clients choose the timestamps of their messages, so a log that has grown counts as written too.
+ */
 void entry_see_usage(Entry *entry, MrTree *take_body) {
         const uint64_t now = now_usec(), recent = MR_USAGE_SEC * UINT64_C(1000000);
         Usage *usage = entry->usage = entry->usage ?: mr_new(Usage, 1);

@@ -66,8 +66,10 @@ static void note_rank(Tenant *tenant, const MrResource *resource) {
         tenant->is_certified =
                 mr_tree_find(resource->tree, "status." STATUS_MANAGES "." MR_CERTIFIED_NAME, false);
         tenant->has_lost = mr_streq(resource_last_reason(resource), MR_REASON_CONFLICT);
-        tenant->needs_usage = resource->is_deleted &&
-                              !mr_matches(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM) ?: "", "true|false");
+        tenant->needs_usage =
+                resource->is_deleted &&
+                !mr_matches(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM) ?: "",
+                            "true|false");
         free(tenant->tracked->cluster);
         tenant->tracked->cluster =
                 mr_strdup(mr_pairs_get(&resource->labels, tenant->tracked->kind->about_label));
@@ -317,8 +319,10 @@ bool tenant_look_again(Tenants *tenants, const MrResource *resource) {
 
         for (size_t i = 0; i < n && !system_trouble(system); i++) {
                 const Entry *entry = entries[i];
-                const bool needs_usage = resource->is_deleted && mr_streq(entry->kind, system->ops->data_entity);
-                if (is_recent(entry->seen_usec) && (!needs_usage || (entry->usage && is_recent(entry->usage->seen_usec))))
+                const bool needs_usage =
+                        resource->is_deleted && mr_streq(entry->kind, system->ops->data_entity);
+                if (is_recent(entry->seen_usec) &&
+                    (!needs_usage || (entry->usage && is_recent(entry->usage->seen_usec))))
                         continue;
                 system_request(system, entry->kind, entry->name);
                 if (needs_usage)

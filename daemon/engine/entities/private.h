@@ -40,11 +40,11 @@ struct Tenant {
         bool is_read_only, is_unreadable, is_of_platform;
         bool has_status, has_certificate, has_objects;
         bool is_unknown,
-                is_behind;   /* its last pass could not read an entity; because a node lags */
+                is_behind;     /* its last pass could not read an entity; because a node lags */
         uint64_t deleted_usec; /* when this daemon first judged its deletion; 0: it has not */
         bool needs_usage;
-        bool gives_up_copy;  /* see tenant_keep_secrets() */
-        bool is_kept; /* it is deleted, and its entities stay */
+        bool gives_up_copy; /* see tenant_keep_secrets() */
+        bool is_kept;       /* it is deleted, and its entities stay */
 };
 
 /* Who manages the entities of tenants, as far as an adoption or a relocation decides it. */
@@ -94,8 +94,8 @@ struct System {
         bool is_listed;        /* a read has succeeded since it was last down */
         uint64_t sweep_usec;   /* when the next sweep is due; 0: none is */
         int64_t sweep_ms;      /* see MrDesired */
-        MrTree *deletions, *bursts; /* see deletion-log.c; may be NULL */
-        uint64_t deleted_usec;      /* the latest one of its tenants */
+        MrTree *deletions, *saved_deletions, *bursts; /* see deletion-log.c; may be NULL */
+        uint64_t deleted_usec;                        /* the latest one of its tenants */
         int64_t expired_sec;
         bool has_new_deletions; /* they are not saved yet */
         bool has_new_strays;

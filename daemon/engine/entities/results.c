@@ -126,8 +126,11 @@ static void see_usage(System *system, const MrTree *names, const MrTree *found, 
                 const MrTree *seen = mr_tree_get(found, mr_tree_key(names, i));
                 MrTree *body = seen ? mr_tree_copy(seen) : mr_tree_new_map();
                 if (!seen)
-                        mr_tree_set_string(body, "error", error ?: "the cluster did not describe it");
-                entry_see_usage(inventory_need(&system->inventory, system->ops->data_entity, mr_tree_key(names, i)), body);
+                        mr_tree_set_string(body, "error",
+                                           error ?: "the cluster did not describe it");
+                entry_see_usage(inventory_need(&system->inventory, system->ops->data_entity,
+                                               mr_tree_key(names, i)),
+                                body);
         }
 }
 

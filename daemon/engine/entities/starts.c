@@ -41,5 +41,6 @@ void system_follow_starts(System *system, const Desire *desire, const MrFacts *f
              mr_streq(inventory->entries[i]->kind, PASSWORD_KIND);
              i++)
                 if (inventory->entries[i]->seen_usec > 0)
-                        system_request(system, inventory->entries[i]->kind, inventory->entries[i]->name);
+                        system_request(system, inventory->entries[i]->kind,
+                                       inventory->entries[i]->name);
 }

@@ -173,7 +173,8 @@ static bool are_many(const System *system, const MrTree *list) {
                 const char *kind = mr_tree_get_string(mr_tree_at(list, i), "kind");
                 if (mr_streq(kind, mr_tree_get_string(mr_tree_at(list, i + 1), "kind")))
                         continue;
-                if (deletions_are_many((DeletionCount){n, inventory_count(&system->inventory, kind)}))
+                if (deletions_are_many(
+                            (DeletionCount){n, inventory_count(&system->inventory, kind)}))
                         return true;
                 n = 0;
         }
@@ -185,7 +186,8 @@ static bool are_many(const System *system, const MrTree *list) {
 static bool may_prune(System *system, const MrTree *list, const MrTree *before, MrBuf *warning) {
         _cleanup_buf_ MrBuf all = {}, some = {};
         char digest[MR_DIGEST_MAX];
-        bool is_restored = review_holds_pruning(system->tenants->review, system->cluster), is_many = are_many(system, list);
+        bool is_restored = review_holds_pruning(system->tenants->review, system->cluster),
+             is_many = are_many(system, list);
 
         name_them(list, SIZE_MAX, &all);
         mr_digest(all.data, all.size, digest);
@@ -200,7 +202,8 @@ static bool may_prune(System *system, const MrTree *list, const MrTree *before, 
         }
         const char *why =
                 is_restored ? "entries without a resource may be newer than the restored state"
-                            : is_many ? "many entries have no resource" : "some entries have no resource";
+                : is_many   ? "many entries have no resource"
+                            : "some entries have no resource";
         name_them(list, NAMED_MAX, &some);
         mr_buf_printf(warning,
                       "%s; approve, or annotate the cluster with " ANNOTATION_CONFIRM

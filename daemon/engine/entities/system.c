@@ -53,6 +53,7 @@ void system_free(System *system) {
         mr_tree_free(system->query);
         mr_tree_free(system->request);
         mr_tree_free(system->deletions);
+        mr_tree_free(system->saved_deletions);
         mr_tree_free(system->bursts);
         mr_tree_free(system->written);
         mr_tree_free(system->pruning);

@@ -284,21 +284,25 @@ int tenant_set_finalizer(const Tenant *tenant, const MrTree *status, Plan *plan)
 
 /* Without the record, its deletion leaves the entities too. */
 void tenant_await_secret(const Tenant *tenant, Desire *desire, Plan *plan) {
-        const MrTree *old = mr_tree_get(mr_resource_status(&tenant->tracked->document->resource), STATUS_MANAGES);
+        const MrTree *old = mr_tree_get(mr_resource_status(&tenant->tracked->document->resource),
+                                        STATUS_MANAGES);
         MrTree *record = mr_tree_get(desire->status, STATUS_MANAGES);
 
         if (!mr_parts_notes(desire->parts)->needs_secret_first || !creates_secret(plan))
                 return;
         for (size_t i = mr_tree_size(record); i-- > 0;)
                 for (size_t k = 0; k < tenant->n_entries; k++)
-                        if (mr_streq(mr_tree_string(mr_tree_at(record, i)), tenant->entries[k]->name) &&
+                        if (mr_streq(mr_tree_string(mr_tree_at(record, i)),
+                                     tenant->entries[k]->name) &&
                             !mr_tree_get(old, mr_tree_key(record, i))) {
                                 mr_tree_remove_at(record, i);
                                 break;
                         }
         for (size_t i = 0; i < plan_size(plan); i++)
                 if (step_carrier(plan_at(plan, i)) == MR_CARRIER_SYSTEM)
-                        plan_hold_step(plan, i, plan_waitf(plan, (Wait){WAIT_STEP, "Secret"}, "the Secret is created first"));
+                        plan_hold_step(plan, i,
+                                       plan_waitf(plan, (Wait){WAIT_STEP, "Secret"},
+                                                  "the Secret is created first"));
 }
 
 bool tenant_read_first(Tenant *tenant) {
@@ -306,7 +310,8 @@ bool tenant_read_first(Tenant *tenant) {
 
         assert(!tenant->entry.in);
         workqueue_clear_read(tenant->tracked);
-        /* Deletions keep their order, so that all of one command are counted before the first runs. */
+        /* Deletions keep their order, so that all of one command are counted before the first runs.
+         */
         if (tenant->is_deleted || !resource_is_said_seen(&tenant->tracked->document->resource))
                 workqueue_set_asked(tenant->tracked, !tenant->is_deleted);
         if (tenant->n_entries == 0 || !(is_new || (is_stale && !system_trouble(tenant->system))))

@@ -297,9 +297,12 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         Tracked *tracked = pass->tracked;
         Plan *plan = pass->plan;
         /* A new tenant begins with its secrets, and the next pass has more to say. But
-         * only this pass knows that it has made them, which matters if it could not read its entities. */
-        bool is_too_early =
-                !mr_resource_status(&tracked->document->resource) && is_making_secrets(plan) && !facts_entities_have(pass->facts, "unknown") && !mr_parts_notes(pass->desire->parts)->needs_secret_first;
+         * only this pass knows that it has made them, which matters if it could not read its
+         * entities. */
+        bool is_too_early = !mr_resource_status(&tracked->document->resource) &&
+                            is_making_secrets(plan) &&
+                            !facts_entities_have(pass->facts, "unknown") &&
+                            !mr_parts_notes(pass->desire->parts)->needs_secret_first;
 
         const int recorded = tenant_set_finalizer(tracked->tenant, pass->desire->status, plan);
         bool is_needed = needs_status(engine, pass);

@@ -260,7 +260,21 @@ bool observer_has_status(const Observer *observer, const MrResource *resource) {
 }
 
 bool observer_has_saved(const Observer *observer, const MrResource *resource) {
-        return observer_has_status(observer, resource) && store_sync(observer->args->store, NULL) >= 0;
+        return observer_has_status(observer, resource) &&
+               store_sync(observer->args->store, NULL) >= 0;
+}
+
+bool observer_has_saved_record(const Observer *observer, const MrResource *resource,
+                               const char *key, MrTree **saved) {
+        const MrTree *record = mr_tree_get(mr_resource_status(resource), key);
+
+        if (mr_tree_equal(record, *saved))
+                return true;
+        if (!observer_has_saved(observer, resource))
+                return false;
+        mr_tree_free(*saved);
+        *saved = record ? mr_tree_copy(record) : NULL;
+        return true;
 }
 
 MrPlatform *observer_platform(const Observer *observer) {

@@ -47,6 +47,10 @@ uint64_t observer_since_usec(const Observer *observer);
 bool observer_has_status(const Observer *observer, const MrResource *resource);
 /* Whether that status also survives a power cut of this host. */
 bool observer_has_saved(const Observer *observer, const MrResource *resource);
+/* The same for one record of the status. `*saved` keeps the last value that was saved, so that the
+ * writes of other fields delay no step. The caller frees it. */
+bool observer_has_saved_record(const Observer *observer, const MrResource *resource,
+                               const char *key, MrTree **saved);
 MrPlatform *observer_platform(const Observer *observer);
 const MrObservation *observer_last(const Observer *observer);
 /* Never NULL. It is decoded once for each observation. */

@@ -87,9 +87,7 @@ static void load(Procedures *procedures, Tracked *cluster, const MrTree *status,
         mr_tree_free(state->record);
         state->record = mr_tree_type(record) == MR_TREE_MAP ? mr_tree_copy(record) : NULL;
         add_requests(state, facts);
-        remedies_save(&state->remedies, procedures->observer, procedures->args->store, cluster,
-                      status);
-        remedies_add_facts(&state->remedies, cluster, facts);
+        remedies_add_facts(&state->remedies, procedures->observer, cluster, facts);
         if (!record)
                 computing_done(&state->computing);
         if (state->computing.result)
@@ -147,15 +145,14 @@ void procedures_request(Procedures *procedures, const Tracked *tenant, const MrF
 
 /* Why the stored record might not survive a crash, or NULL. */
 static const char *save(Procedures *procedures, Tracked *tracked) {
-        if (tracked->procedure->is_saved)
-                return NULL;
-        if (!observer_has_status(procedures->observer, &tracked->document->resource))
-                return "the API server must store status.procedure first; if this lasts, see the "
-                       "daemon's log and the condition StatusSaved";
-        if (store_sync(procedures->args->store, NULL) < 0)
-                return "status.procedure cannot be saved; check the disk of the state file";
-        tracked->procedure->is_saved = true;
-        return NULL;
+        ProcedureState *state = tracked->procedure;
+
+        state->is_saved = state->is_saved ||
+                          observer_has_saved(procedures->observer, &tracked->document->resource);
+        return state->is_saved ? NULL
+                               : "the state file and, on Kubernetes, the API server must store "
+                                 "status.procedure first; if this lasts, see the "
+                                 "daemon's log and the condition StatusSaved";
 }
 
 static bool changes_nodes(const MrTree *record) {

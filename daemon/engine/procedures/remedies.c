@@ -8,24 +8,14 @@
 /* A cluster at rest has a pass each minute. A longer gap was not watched. */
 #define GAP_USEC (180 * SEC)
 
-void remedies_save(RemedyState *state, Observer *observer, Store *store, const Tracked *tracked,
-                   const MrTree *status) {
-        const MrTree *stored = mr_tree_get(status, MR_REMEDIES_KEY);
-
-        state->is_late = !mr_tree_equal(stored, state->saved);
-        if (!state->is_late || !tracked->document ||
-            !observer_has_status(observer, &tracked->document->resource) ||
-            store_sync(store, NULL) < 0)
-                return;
-        mr_tree_free(state->saved);
-        state->saved = stored ? mr_tree_copy(stored) : NULL;
-        state->is_late = false;
-}
-
-void remedies_add_facts(const RemedyState *state, const Tracked *tracked, MrFacts *facts) {
+void remedies_add_facts(RemedyState *state, const Observer *observer, const Tracked *tracked,
+                        MrFacts *facts) {
         _cleanup_(mr_tree_freep) MrTree *fact = mr_tree_new_map();
         const Views *views = monitor_views(tracked);
 
+        state->is_late = tracked->document &&
+                         !observer_has_saved_record(observer, &tracked->document->resource,
+                                                    MR_REMEDIES_KEY, &state->saved);
         mr_tree_set_int(fact, "now", (int64_t) (now_usec() / 1000));
         mr_tree_set_int(fact, "view", views ? (int64_t) (views_since(views) / 1000) : 0);
         if (tracked->document && (resource_is_paused(&tracked->document->resource) ||

@@ -11,10 +11,8 @@ typedef struct RemedyState {
         bool is_late; /* the stored records could not be saved yet */
 } RemedyState;
 
-/* Saves the records of the stored status if they have changed. `status` may be NULL. */
-void remedies_save(RemedyState *state, Observer *observer, Store *store, const Tracked *tracked,
-                   const MrTree *status);
-void remedies_add_facts(const RemedyState *state, const Tracked *tracked, MrFacts *facts);
+void remedies_add_facts(RemedyState *state, const Observer *observer, const Tracked *tracked,
+                        MrFacts *facts);
 /* Keeps what the pass has watched. While a record is not saved, it asks for another pass. */
 void remedies_follow(RemedyState *state, Tracked *tracked, const Desire *desire);
 void remedies_done(RemedyState *state);

@@ -18,13 +18,15 @@ static const char *const actions[] = {HOLD, "restart", "discard", "renew"};
 
 typedef struct PendingRequests {
         MrTree *list;         /* as of the last pass, or NULL */
-        bool are_noted;       /* they are recorded in the status */
+        MrTree *saved;        /* the list that the platform has, or NULL */
         uint64_t noting_usec; /* start of the wait for that record; 0: no wait */
 } PendingRequests;
 
 void requests_forget(Tracked *tracked) {
-        if (tracked->requests)
-                mr_tree_free(tracked->requests->list);
+        if (!tracked->requests)
+                return;
+        mr_tree_free(tracked->requests->list);
+        mr_tree_free(tracked->requests->saved);
         free(TAKE(tracked->requests));
 }
 
@@ -88,15 +90,6 @@ void requests_add_to_status(Requests *requests, const Tracked *tracked, MrTree *
 
 /* --- recording requests before acting */
 
-static bool is_written(Requests *requests, const MrResource *resource, const MrTree *list) {
-        _cleanup_resource_ StoreResource stored = {};
-
-        return store_get(requests->args->store, resource->kind->name, resource->ns, resource->name,
-                         &stored, NULL) >= 0 &&
-               mr_tree_equal(mr_tree_get(mr_tree_get(stored.tree, "status"), REQUESTS), list) &&
-               observer_has_status(requests->observer, resource);
-}
-
 /* An annotation may repeat a pending request. It must be removed first, or a daemon with a new
  * store would run the request again. */
 static bool is_noted(Requests *requests, Tracked *tracked) {
@@ -105,11 +98,9 @@ static bool is_noted(Requests *requests, Tracked *tracked) {
         if (!tracked->requests->list || resource->is_deleted ||
             !requests->args->platform->platform->has_status)
                 return true;
-        /* Compare only the requests. The rest of the status may change at any time, and its writes
-         * lag. */
-        tracked->requests->are_noted = tracked->requests->are_noted ||
-                                       is_written(requests, resource, tracked->requests->list);
-        return tracked->requests->are_noted &&
+        return observer_has_saved_record(requests->observer, resource, REQUESTS,
+                                         &tracked->requests->saved) &&
+               mr_tree_equal(tracked->requests->saved, tracked->requests->list) &&
                requests_answer_nodes(requests, tracked->requests->list);
 }
 
@@ -122,7 +113,7 @@ const char *requests_note(Requests *requests, Tracked *tracked, const UserReques
         MrTree *list = requests_of(requests, tracked, requested, wanted);
 
         if (!mr_tree_equal(list, pending->list))
-                pending->are_noted = false;
+                pending->saved = mr_tree_free(pending->saved);
         mr_tree_free(pending->list);
         pending->list = list;
         if (is_noted(requests, tracked)) {

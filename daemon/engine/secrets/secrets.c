@@ -192,10 +192,11 @@ static int follow_copy(SecretSync *secrets, const char *ns, const char *name, co
         int r = store_secret_each(secrets->args->store, ns, name, compare_value, &comparison, err);
         if (r < 0 || mr_tree_size(comparison.values) == 0)
                 return r;
-        /* Without its resource, no pass would revert an edit. A tenant asks about a password that it
-         * has not made. */
+        /* Without its resource, no pass would revert an edit. A tenant asks about a password that
+         * it has not made. */
         bool wins = mr_tree_get_bool(kept, "arrived", false) ||
-                    (owner && owner->tenant && mr_tree_has_string(mr_tree_get(kept, "edited"), "password")) ||
+                    (owner && owner->tenant &&
+                     mr_tree_has_string(mr_tree_get(kept, "edited"), "password")) ||
                     (key && !owner && observer_seen(secrets->observer) > 0);
         if (comparison.n_stored > 0 && (!wins || comparison.n_equal == comparison.n_stored))
                 return key ? store_secret_annotate(secrets->args->store, ns, name, MR_OWNER_NOTE,

@@ -10,6 +10,7 @@
 #include "private.h"
 #include "reconcile/expiry.h"
 #include "reconcile/readiness.h"
+#include "reconcile/status/carry.h"
 #include "store/credentials.h"
 
 #define EXPIRY_WARNING_SEC (INT64_C(30) * 86400)
@@ -170,14 +171,11 @@ static void add_judgement(const Draft *draft, const Judgement *judgement, MrTree
 }
 
 /* Only for kinds whose status has this field. */
-static void add_last_version(const MrKind *kind, const MrTree *old, bool is_ready, MrTree *status) {
+static void add_last_version(const MrKind *kind, MrTree *status) {
         if (kind->status && mr_field_find(kind->status, LAST_VERSION))
-                mr_tree_set_string(status, LAST_VERSION,
-                                   is_ready ? MILLRACE_VERSION
-                                            : mr_tree_get_string(old, LAST_VERSION));
+                mr_tree_set_string(status, LAST_VERSION, MILLRACE_VERSION);
         if (kind->status && mr_field_find(kind->status, LAST_BUILD))
-                mr_tree_set_string(status, LAST_BUILD,
-                                   is_ready ? build_id() : mr_tree_get_string(old, LAST_BUILD));
+                mr_tree_set_string(status, LAST_BUILD, build_id());
 }
 
 /* A resource that cannot be planned keeps its previous fields. */
@@ -186,8 +184,8 @@ static void report_pass(const Draft *draft, Tracked *tracked, const Judgement *j
         _cleanup_(mr_tree_freep) MrTree *status = fields_of(desire ? desire->status : draft->old);
 
         add_judgement(draft, judgement, status);
-        add_last_version(tracked->document->resource.kind, draft->old, !judgement->standing.missing,
-                         status);
+        if (!judgement->standing.missing)
+                add_last_version(tracked->document->resource.kind, status);
         requests_add_to_status(draft->reporter->requests, tracked, status);
         if (!mr_tree_equal(status, draft->old))
                 status_write(draft->reporter->writer, tracked, TAKE(status));
@@ -223,6 +221,7 @@ static void report_member(Reporter *reporter, const Tracked *member, const MrFac
                         (void) ops->desire(resource, spec, facts,
                                            &(MrDesired){.parts = parts, .status = status}, NULL);
         }
+        status_carry_records(resource, status);
         add_judgement(&draft, &judgement, status);
         status_write(reporter->writer, member, TAKE(status));
 }

@@ -5,7 +5,7 @@
 #include "kafka/entities/private.h"
 
 /* A new user gets its limits before its rights, and can log in only when it has both. */
-static const EntityKind *const kinds[] = {&entity_topic, &entity_quota, &entity_acl,
+static const EntityKind *const kinds[] = {&entity_topic,    &entity_quota,   &entity_acl,
                                           &entity_password, &entity_setting, &entity_usage};
 
 const EntityKind *entity_kind_at(size_t i) {

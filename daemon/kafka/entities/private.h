@@ -90,7 +90,8 @@ typedef struct EntityWrite {
         bool despite_failure; /* also for a change that failed in an earlier stage */
 } EntityWrite;
 
-extern const EntityKind entity_topic, entity_acl, entity_password, entity_quota, entity_setting, entity_usage;
+extern const EntityKind entity_topic, entity_acl, entity_password, entity_quota, entity_setting,
+        entity_usage;
 
 /* NULL beyond the end, and for an unknown name. */
 const EntityKind *entity_kind_at(size_t i);

@@ -24,16 +24,18 @@ static void ask_metadata(KafkaJob *job) {
         for (size_t i = 0; i < mr_tree_size(operation->names); i++)
                 tree_add_named(body, "topics", "name", mr_tree_key(operation->names, i));
         mr_tree_set_bool(body, "allow_auto_topic_creation", false);
-        kafka_job_ask(job,
-                      (KafkaRequest){KAFKA_METADATA, KAFKA_ANY, body, .filter = &kafka_layout_filter},
-                      on_metadata);
+        kafka_job_ask(
+                job,
+                (KafkaRequest){KAFKA_METADATA, KAFKA_ANY, body, .filter = &kafka_layout_filter},
+                on_metadata);
 }
 
 /* A group that rebalances has no assignments, and a Streams group does not show them. Then its
  * commits count. */
 static bool reads(const MrTree *group, const char *topic) {
-        const bool is_assigned = mr_tree_get(group, "members") &&
-                                 strcasecmp(mr_tree_get_string(group, "state") ?: "", "Stable") == 0;
+        const bool is_assigned =
+                mr_tree_get(group, "members") &&
+                strcasecmp(mr_tree_get_string(group, "state") ?: "", "Stable") == 0;
 
         return mr_tree_get(mr_tree_get(group, "assigned"), topic) ||
                (!is_assigned && mr_tree_get(mr_tree_get(group, "committed"), topic));
@@ -77,7 +79,8 @@ static void on_survey(void *userdata, MrTree *take_result) {
                                                                     : problem ?: "a partition has no leader");
                 MR_TREE_EACH (group, groups)
                         if (reads(group, name))
-                                mr_tree_set(mr_tree_need_map(usage, "groups"), mr_tree_key(groups, group_at), NULL);
+                                mr_tree_set(mr_tree_need_map(usage, "groups"),
+                                            mr_tree_key(groups, group_at), NULL);
         }
         kafka_job_release(&operation->job);
 }
@@ -91,14 +94,15 @@ static void ask_survey(KafkaJob *job) {
 
         kafka_job_hold(job);
         operation->survey = kafka_survey_new(
-                job->client, &(KafkaSurveyArgs){.wants_group = wants_all,
-                                                .wants_topic = wants_all,
-                                                .only_active = true,
-                                                .time_ms = (now_realtime_sec() - MR_USAGE_SEC) * 1000,
-                                                .metadata = mr_tree_get(operation->notes, "metadata"),
-                                                .timeout_usec = TIMEOUT_USEC,
-                                                .done = on_survey,
-                                                .userdata = operation});
+                job->client,
+                &(KafkaSurveyArgs){.wants_group = wants_all,
+                                   .wants_topic = wants_all,
+                                   .only_active = true,
+                                   .time_ms = (now_realtime_sec() - MR_USAGE_SEC) * 1000,
+                                   .metadata = mr_tree_get(operation->notes, "metadata"),
+                                   .timeout_usec = TIMEOUT_USEC,
+                                   .done = on_survey,
+                                   .userdata = operation});
 }
 
 /* The size is only shown, so a failure leaves it out. */
@@ -109,8 +113,11 @@ static void on_sizes(KafkaJob *job, const KafkaAnswer *answer) {
                 MR_TREE_EACH_IN (topic, directory, "topics")
                         MR_TREE_EACH_IN (partition, topic, "partitions")
                                 if (!mr_tree_get_bool(partition, "is_future_key", false))
-                                        tree_increase(mr_tree_get(operation->found, mr_tree_get_string(topic, "name")),
-                                                      "bytes", mr_tree_get_int(partition, "partition_size", 0));
+                                        tree_increase(
+                                                mr_tree_get(operation->found,
+                                                            mr_tree_get_string(topic, "name")),
+                                                "bytes",
+                                                mr_tree_get_int(partition, "partition_size", 0));
 }
 
 static void ask_sizes(KafkaJob *job) {
@@ -124,8 +131,11 @@ static void ask_sizes(KafkaJob *job) {
                         continue;
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
                 MR_TREE_EACH (partition, partitions) {
-                        MrTree *body = mr_tree_need_map(bodies, NUMBER_KEY(mr_tree_get_int(partition, "leader_id", -1))),
-                               *last = mr_tree_at(mr_tree_get(body, "topics"), tree_count(body, "topics") - 1);
+                        MrTree *body = mr_tree_need_map(
+                                       bodies,
+                                       NUMBER_KEY(mr_tree_get_int(partition, "leader_id", -1))),
+                               *last = mr_tree_at(mr_tree_get(body, "topics"),
+                                                  tree_count(body, "topics") - 1);
                         if (!mr_streq(mr_tree_get_string(last, "topic"), name))
                                 last = tree_add_named(body, "topics", "topic", name);
                         mr_tree_append(mr_tree_need_list(last, "partitions"),
@@ -135,7 +145,8 @@ static void ask_sizes(KafkaJob *job) {
         MR_TREE_EACH (body, bodies)
                 if (mr_parse_int(mr_tree_key(bodies, body_at), &leader) >= 0)
                         kafka_job_ask(job,
-                                      (KafkaRequest){KAFKA_DESCRIBE_LOG_DIRS, (int32_t) leader, mr_tree_share(body),
+                                      (KafkaRequest){KAFKA_DESCRIBE_LOG_DIRS, (int32_t) leader,
+                                                     mr_tree_share(body),
                                                      .timeout_usec = TIMEOUT_USEC},
                                       on_sizes);
 }

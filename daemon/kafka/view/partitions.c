@@ -263,7 +263,10 @@ MrTree *kafka_view_log_dirs(const MrTree *describe_log_dirs) {
 }
 
 MrTree *kafka_view_features(const MrTree *api_versions) {
-        const MrTree *list = mr_tree_get(api_versions, "finalized_features");
+        /* A broker that has not read the metadata log yet answers with placeholders. */
+        const MrTree *list = mr_tree_get_int(api_versions, "finalized_features_epoch", -1) >= 0
+                                     ? mr_tree_get(api_versions, "finalized_features")
+                                     : NULL;
         MrTree *all = mr_tree_new_map(), *features = mr_tree_need_map(all, "");
 
         MR_TREE_EACH (feature, list) {

@@ -15,7 +15,8 @@ static void on_listed(KafkaJob *job, const KafkaAnswer *answer) {
                 const char *id = mr_tree_get_string(listed, "group_id");
                 const char *type = mr_tree_get_string(listed, "group_type");
                 if (!survey->args.wants_group(survey->args.userdata, id) ||
-                    (survey->args.only_active && mr_matches(mr_tree_get_string(listed, "group_state") ?: "", "Empty|Dead")))
+                    (survey->args.only_active &&
+                     mr_matches(mr_tree_get_string(listed, "group_state") ?: "", "Empty|Dead")))
                         continue;
                 MrTree *group = mr_tree_need_map(mr_tree_need_map(survey->result, "groups"), id);
                 tree_carry(group, "state", listed, "group_state");

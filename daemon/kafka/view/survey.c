@@ -122,7 +122,8 @@ static void drop_unused_topics(KafkaJob *job) {
         KafkaSurvey *survey = job->owner;
         MrTree *topics = mr_tree_get(survey->result, "topics");
 
-        mr_tree_set_string(survey->result, "groups_problem", mr_tree_key(mr_tree_get(survey->result, "problems"), 0));
+        mr_tree_set_string(survey->result, "groups_problem",
+                           mr_tree_key(mr_tree_get(survey->result, "problems"), 0));
         for (size_t i = mr_tree_size(topics); !survey->args.wants_topic && i > 0; i--)
                 if (!mr_tree_get(survey->consumed, mr_tree_key(topics, i - 1)))
                         mr_tree_remove_at(topics, i - 1);

@@ -36,7 +36,7 @@ typedef struct KafkaSurveyArgs {
         bool (*wants_topic)(void *userdata, const char *name);
         int64_t time_ms; /* above 0: also find the first offsets from this time on; -1 if none */
         bool wants_sizes, wants_transactions;
-        bool only_active; /* leaves out the groups without members */
+        bool only_active;       /* leaves out the groups without members */
         const MrTree *metadata; /* used instead of asking for it; may be NULL */
         uint64_t timeout_usec;  /* of each request to a leader or coordinator; 0: the client's */
         /* Called once, from the loop. May free the survey and the client. */

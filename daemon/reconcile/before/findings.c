@@ -7,9 +7,9 @@
 #include "internal/tenants.h"
 #include "model/annotation-table.h"
 #include "model/annotations.h"
-#include "reconcile/deletion.h"
 #include "model/facts.h"
 #include "private.h"
+#include "reconcile/deletion.h"
 #include "reconcile/report/removals.h"
 #include "reconcile/report/worst.h"
 #include "sdk/work.h"
@@ -109,14 +109,18 @@ static void add_approval(const Pass *pass, MrTree *report) {
 
         if (pass->item->next || !deletion_needs_verdict(registry, resource, pass->plan))
                 return;
-        DeletionFacts facts = deletion_facts(registry, resource, pass->facts, pass->desire->parts, pass->plan);
-        const size_t in_namespace = (size_t) mr_tree_get_int(mr_tree_get(counts, "namespaces"), resource->ns, 0);
+        DeletionFacts facts =
+                deletion_facts(registry, resource, pass->facts, pass->desire->parts, pass->plan);
+        const size_t in_namespace =
+                (size_t) mr_tree_get_int(mr_tree_get(counts, "namespaces"), resource->ns, 0);
         facts.n_with_data = in_namespace;
-        facts.count = (DeletionCount){facts.has_data ? in_namespace : (size_t) mr_tree_get_int(counts, "deleted", 0),
-                                      (size_t) mr_tree_get_int(counts, "total", 0)};
+        facts.count = (DeletionCount){
+                facts.has_data ? in_namespace : (size_t) mr_tree_get_int(counts, "deleted", 0),
+                (size_t) mr_tree_get_int(counts, "total", 0)};
         const DeletionVerdict verdict = deletion_judge(&facts, plan_arena(pass->plan));
         if (verdict.fate == DELETION_ASKS)
-                before_add(report, "approvals", verdict.approval.reason, "the deletion waits, because %s", verdict.why);
+                before_add(report, "approvals", verdict.approval.reason,
+                           "the deletion waits, because %s", verdict.why);
 }
 
 static void add_removals(const Pass *pass, MrTree *report) {

@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-#include "model/annotations.h"
 #include "annotation.h"
 #include "internal/tenants.h"
+#include "model/annotations.h"
 #include "private.h"
 #include "str.h"
 
@@ -54,7 +54,8 @@ MrTree *before_world_siblings(const World *world, const Item *tenant) {
 }
 
 void before_world_count_deletion(const World *world, const Item *tenant) {
-        MrTree *counts = before_world_siblings(world, tenant), *each = mr_tree_need_map(counts, "namespaces");
+        MrTree *counts = before_world_siblings(world, tenant),
+               *each = mr_tree_need_map(counts, "namespaces");
 
         if (mr_pairs_get(&tenant->any->annotations, ANNOTATION_CONFIRM) ||
             mr_streq(mr_pairs_get(&tenant->any->annotations, "strimzi.io/managed"), "false"))

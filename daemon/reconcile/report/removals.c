@@ -16,11 +16,14 @@ const char *removals_of_access(const MrResource *tenant, MrParts *parts) {
 static void add(const MrTenantOps *ops, const MrResource *tenant, const MrManifest *removed,
                 const MrFacts *facts, MrParts *parts, MrTree *report) {
         MrArena *arena = mr_parts_arena(parts);
-        const char *usage = deletion_usage_text(deletion_usage(facts, removed->kind, removed->name), arena);
+        const char *usage =
+                deletion_usage_text(deletion_usage(facts, removed->kind, removed->name), arena);
 
         if (mr_streq(removed->kind, ops->data_entity))
                 worst_add_loss(report, "Messages",
-                               mr_arena_strf(arena, LOSS_OF_DATA "%s%s%s", diff_subject(arena, removed), usage ? " (" : "", usage ?: "", usage ? ")" : ""));
+                               mr_arena_strf(arena, LOSS_OF_DATA "%s%s%s",
+                                             diff_subject(arena, removed), usage ? " (" : "",
+                                             usage ?: "", usage ? ")" : ""));
         else
                 worst_add_loss(report, "Trust", removals_of_access(tenant, parts));
 }

@@ -1,4 +1,5 @@
 core_sources += files(
+  'carry.c',
   'conditions.c',
   'judge.c',
   'judgement.c',

@@ -165,8 +165,8 @@ void kubernetes_write_status(MrPlatform *platform, const char *kind, const char 
 bool kubernetes_has_status(const MrPlatform *platform, const char *kind, const char *ns,
                            const char *name);
 int kubernetes_record(MrPlatform *platform, const MrTree *resource);
-bool kubernetes_find_closing(MrPlatform *platform, const char *kind, const char *ns, uint64_t since_usec,
- const char **ret);
+bool kubernetes_find_closing(MrPlatform *platform, const char *kind, const char *ns,
+                             uint64_t since_usec, const char **ret);
 void kubernetes_hold(MrPlatform *platform, const char *kind, const char *ns, const char *name);
 int kubernetes_edit(MrPlatform *platform, MrVerb verb, const MrTree *resource, MrApplied done,
                     void *userdata, MrError *err);
@@ -204,7 +204,8 @@ int kubernetes_chosen_by(const MrTree *config, MrTree **ret, MrError *err) _must
                 .release = kubernetes_release, .follow = kubernetes_follow,                        \
                 .answer = kubernetes_answer, .waits_for = kubernetes_waits_for,                    \
                 .tell = kubernetes_tell, .count_as = kubernetes_count_as, .hold = kubernetes_hold, \
-                .edit = kubernetes_edit, .sign = kubernetes_sign, .record = kubernetes_record, .find_closing = kubernetes_find_closing,     \
+                .edit = kubernetes_edit, .sign = kubernetes_sign, .record = kubernetes_record,     \
+                .find_closing = kubernetes_find_closing,                                           \
         }
 
 /* parts.c */

@@ -46,7 +46,8 @@ MrTree *keep_read(const MrTree *object) {
         const MrTree *data = mr_tree_get(object, "data");
         for (size_t i = 0; i < mr_tree_size(data); i++)
                 if (owned_value_is_changed(object, mr_tree_key(data, i)))
-                        mr_tree_append(mr_tree_need_list(kept, "edited"), mr_tree_new_string(mr_tree_key(data, i)));
+                        mr_tree_append(mr_tree_need_list(kept, "edited"),
+                                       mr_tree_new_string(mr_tree_key(data, i)));
         mr_tree_remove(kept, MR_LEFT_NOTE);
         if (is_left(mr_tree_get(metadata, "ownerReferences")))
                 mr_tree_set_string(kept, MR_LEFT_NOTE, "true");

@@ -22,7 +22,8 @@ typedef struct Closing {
 
 /* Only the message tells the refusal for a CRD from a missing right. Older servers answer it with
  * 405, and newer ones with 403. */
-static void on_answer(void *userdata, int r, const MrError *err, unsigned status, MrTree *take_answer) {
+static void on_answer(void *userdata, int r, const MrError *err, unsigned status,
+                      MrTree *take_answer) {
         Closing *closing = userdata;
         const char *message = r < 0 && err->message ? err->message : "";
 
@@ -31,9 +32,11 @@ static void on_answer(void *userdata, int r, const MrError *err, unsigned status
         if (r < 0 && r != -ENOENT && (err->kind == MR_TRANSIENT || status == 401))
                 return;
         closing->answered_usec = closing->sent_usec;
-        closing->why = strstr(message, "because it is being terminated") ? "its namespace is being deleted"
-                       : strstr(message, "custom resource definition is terminating") ? "its CRD is being deleted"
-                                                                                      : NULL;
+        closing->why = strstr(message, "because it is being terminated")
+                               ? "its namespace is being deleted"
+                       : strstr(message, "custom resource definition is terminating")
+                               ? "its CRD is being deleted"
+                               : NULL;
 }
 
 static void ask(const Followed *kind, Closing *closing) {
@@ -45,13 +48,13 @@ static void ask(const Followed *kind, Closing *closing) {
         mr_tree_set_string(body, "kind", kind->kind->name);
         mr_tree_set_string(mr_tree_need_map(body, "metadata"), "generateName", "millrace-dry-run-");
         closing->sent_usec = now_usec();
-        closing->request = client_request(kind->follow->client,
-                                          &(RequestArgs){.method = "POST",
-                                                         .path = path,
-                                                         .content = body,
-                                                         .timeout_sec = TIMEOUT_SEC,
-                                                         .done = on_answer,
-                                                         .userdata = closing});
+        closing->request =
+                client_request(kind->follow->client, &(RequestArgs){.method = "POST",
+                                                                    .path = path,
+                                                                    .content = body,
+                                                                    .timeout_sec = TIMEOUT_SEC,
+                                                                    .done = on_answer,
+                                                                    .userdata = closing});
 }
 
 static void closing_free(const Followed *kind, Closing *closing) {

@@ -89,7 +89,7 @@ struct Followed {
         Watched **items; /* sorted by namespace and name */
         size_t n, allocated;
         size_t n_reading; /* resources that wait for their pruned fields */
-        List closings; /* see closing.c */
+        List closings;    /* see closing.c */
 };
 
 /* Priorities, highest first. */

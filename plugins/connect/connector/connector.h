@@ -72,8 +72,8 @@ typedef struct ConnectorSpec {
         MR_OBJECT("alterOffsets", ConnectorSpec, unread.object, MrUnread, connector_alter_fields,  \
                   .doc = "Where new offsets come from.")
 #define CONNECTOR_MEMORY_ROW                                                                       \
-        MR_TREE(CONNECTOR_MEMORY, MrUnread, tree, .flags = MR_ONLY_MAP,                            \
-                .doc = "Requests and restarts that are done, by connector.")
+        MR_TREE(CONNECTOR_MEMORY, MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,                            \
+                .if_lost = MR_LOST_STARTS_OVER, .doc = "Requests and restarts that are done, by connector.")
 /* clang-format on */
 
 /* connector.c: adds the entity if it has to be written, and the memory to the status. */

@@ -108,8 +108,9 @@ typedef struct KafkaCluster {
         Traffic traffic;
         const char *replication_listener, *control_listener; /* the names of millrace's own */
         MrPairs inherited;                                   /* the options of an adopted broker */
-        MrPairs chosen;        /* the safe defaults that were added to the options of `spec` */
-        const char *idle_pool; /* of controllers that wait for a migration, or NULL */
+        MrPairs chosen;          /* the safe defaults that were added to the options of `spec` */
+        bool is_minimum_unknown; /* the chosen min.insync.replicas is a guess */
+        const char *idle_pool;   /* of controllers that wait for a migration, or NULL */
         bool idle_pool_is_ephemeral;
         const char *zookeeper_id; /* the id on claims that were made with ZooKeeper */
         bool is_kraft;    /* it has controllers; during a migration, see the mode of a node */

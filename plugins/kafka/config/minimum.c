@@ -71,7 +71,6 @@ void minimum_guard(const KafkaCluster *cluster, MrDesired *out) {
         const char *last = mr_tree_get_string(status, MINIMUM_STATUS_KEY);
         MrEntity *setting = cluster->is_kraft ? find_setting(out->parts) : NULL;
 
-        mr_tree_set_string(out->status, MINIMUM_STATUS_KEY, last);
         if (!setting || setting->is_unknown)
                 return;
         const char *value = mr_tree_get_string(setting->wanted, "value");

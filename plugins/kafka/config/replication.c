@@ -95,26 +95,40 @@ static int64_t choose_factor(const KafkaCluster *cluster, const Topics *topics) 
         return MIN(MAX(MAX(wanted, MIN(last, present)), 1), USUAL_FACTOR);
 }
 
-/* A minimum of 2 stops the writes to a topic with two replicas during each restart. So it needs a
- * cluster without such topics, and then it stays. */
-static bool may_raise_minimum(const KafkaCluster *cluster) {
-        const MrTree *status = mr_resource_status(cluster->resource);
-        const SeenPartitions *partitions = &cluster->view->partitions;
-
-        if (number_or(mr_tree_get_string(mr_tree_get(status, KAFKA_CHOSEN_KEY), MINIMUM_OPTION),
-                      1) > 1)
-                return true;
+static bool has_broker_with_minimum(const KafkaCluster *cluster) {
         MR_EACH (broker, cluster->raw_view->configs)
                 if (number_or(mr_tree_get_string(broker->tree, MINIMUM_OPTION), 1) > 1)
                         return true;
-        if (partitions->are_known)
-                return cluster->view->brokers.n >= USUAL_FACTOR && partitions->below_three == 0 &&
-                       partitions->outages.under_replicated == 0 && !kafka_may_lack_topics(cluster);
+        return false;
+}
+
+static bool has_run(const KafkaCluster *cluster) {
         HOLDER_EACH (holder, cluster->holders)
                 if (holder->claim &&
                     mr_claim_has_data(mr_claim_fact(cluster->facts, holder->claim)))
-                        return false;
-        return !mr_tree_get(status, "clusterId");
+                        return true;
+        return mr_tree_get(mr_resource_status(cluster->resource), "clusterId");
+}
+
+/* A minimum of 2 stops the writes to a topic with two replicas during each restart. So it needs a
+ * cluster without such topics, and then it stays. If the record is lost, it is 2 until Kafka tells
+ * what it was. */
+static int64_t choose_minimum(KafkaCluster *cluster) {
+        const MrTree *record = mr_tree_get(mr_resource_status(cluster->resource), KAFKA_CHOSEN_KEY);
+        const int64_t last = number_or(mr_tree_get_string(record, MINIMUM_OPTION), 0);
+        const SeenPartitions *partitions = &cluster->view->partitions;
+
+        if (last > 1 || has_broker_with_minimum(cluster))
+                return 2;
+        if (partitions->are_known)
+                return 1 + (cluster->view->brokers.n >= USUAL_FACTOR &&
+                            partitions->below_three == 0 &&
+                            partitions->outages.under_replicated == 0 &&
+                            !kafka_may_lack_topics(cluster));
+        if (!has_run(cluster))
+                return 2;
+        cluster->is_minimum_unknown = last == 0;
+        return cluster->is_minimum_unknown ? 2 : 1;
 }
 
 /* Of Kafka's own topics, it leaves out what is Kafka's default. */
@@ -148,7 +162,27 @@ void replication_choose(KafkaCluster *cluster) {
                 else
                         choose(cluster, topics->minimum, has_spare ? 2 : 1, topics->usual_minimum);
         }
-        choose(cluster, MINIMUM_OPTION, has_spares && may_raise_minimum(cluster) ? 2 : 1, 1);
+        choose(cluster, MINIMUM_OPTION, has_spares ? choose_minimum(cluster) : 1, 1);
+}
+
+/* A restore onto claims that were made by hand loses every mark of the safe defaults. What remains
+ * is a minimum in Kafka's metadata that the spec does not have. */
+bool replication_was_chosen(const KafkaCluster *cluster) {
+        const MrTree *status = mr_resource_status(cluster->resource);
+
+        if (mr_tree_get(status, "clusterId"))
+                return mr_tree_get(status, KAFKA_CHOSEN_KEY);
+        return !mr_pairs_get(&cluster->spec->kafka->config, MINIMUM_OPTION) &&
+               !safe_defaults_is_from_elsewhere(cluster->resource, cluster->facts) &&
+               has_broker_with_minimum(cluster);
+}
+
+void replication_record(const KafkaCluster *cluster, MrTree *status) {
+        if (cluster->chosen.n == 0)
+                return;
+        MrTree *record = mr_tree_set(status, KAFKA_CHOSEN_KEY, mr_pairs_tree(&cluster->chosen));
+        if (cluster->is_minimum_unknown)
+                mr_tree_remove(record, MINIMUM_OPTION);
 }
 
 bool replication_will_fall(const KafkaCluster *cluster) {

@@ -6,6 +6,9 @@
 
 /* Adds the factors and minimums that its spec leaves out to the chosen options of a new cluster. */
 void replication_choose(KafkaCluster *cluster);
+/* Whether a cluster without the mark of the safe defaults has had those options chosen. */
+bool replication_was_chosen(const KafkaCluster *cluster);
+void replication_record(const KafkaCluster *cluster, MrTree *status);
 /* Whether a chosen factor falls once the brokers that the spec has dropped are gone. */
 bool replication_will_fall(const KafkaCluster *cluster);
 

@@ -112,10 +112,13 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
 
 /* All later code finds these options in spec.kafka.config. */
 static void choose_options(KafkaCluster *cluster) {
-        if (!safe_defaults_apply(cluster->resource, cluster->facts))
+        const bool is_marked = safe_defaults_apply(cluster->resource, cluster->facts);
+
+        if (!is_marked && !replication_was_chosen(cluster))
                 return;
         replication_choose(cluster);
-        decompression_limit(cluster);
+        if (is_marked)
+                decompression_limit(cluster);
         KafkaServer *server = kafka_edit_server(cluster);
         server->config = kafka_options_join(cluster->arena, server->config, cluster->chosen);
 }

@@ -452,8 +452,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         undo_record(&cluster, ret);
         listeners_state_changes(&cluster, ret);
         losses_state(&cluster, ret->parts);
-        if (cluster.chosen.n > 0)
-                mr_tree_set(ret->status, KAFKA_CHOSEN_KEY, mr_pairs_tree(&cluster.chosen));
+        replication_record(&cluster, ret->status);
         safe_defaults_mark(resource, facts, ret);
         ret->sweep_ms = policy_interval_ms(resource);
         if (resource->is_deleted)

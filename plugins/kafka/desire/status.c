@@ -225,9 +225,6 @@ void kafka_status(const KafkaCluster *cluster, MrTree *status) {
         add_pools(cluster, status);
         mr_tree_set_string(status, "kafkaVersion", kafka_version_now(cluster));
         mr_tree_set_string(status, "kafkaMetadataState", migration_state(cluster));
-        /* The last known id stays while Kafka does not answer. */
-        mr_tree_set_string(status, "clusterId",
-                           mr_tree_get_string(mr_resource_status(cluster->resource), "clusterId"));
         mr_tree_set_string(status, "clusterId", cluster->raw_view->cluster_id);
         if (cluster->is_kraft) {
                 mr_tree_set_string(status, "kafkaMetadataVersion", kafka_metadata_now(cluster));

@@ -336,9 +336,14 @@ bool kafka_metadata_is_seen(const KafkaCluster *cluster) {
 }
 
 const char *kafka_metadata_now(const KafkaCluster *cluster) {
+        const MrTree *status = mr_resource_status(cluster->resource);
+        const char *last = mr_tree_get_string(status, "kafkaMetadataVersion");
         int64_t level = level_known(cluster);
 
-        return level < 0 ? cluster->metadata_version : kafka_metadata_name(cluster->arena, level);
+        if (level >= 0)
+                return kafka_metadata_name(cluster->arena, level);
+        /* The spec's version is the cluster's only until Kafka has answered once. */
+        return last && mr_tree_get(status, "clusterId") ? last : cluster->metadata_version;
 }
 
 static int check_old(KafkaCluster *cluster, MrError *err) {

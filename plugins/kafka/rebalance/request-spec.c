@@ -148,7 +148,7 @@ static const MrField progress_fields[] = {
 
 static const MrField status_fields[] = {
         MR_STRING(
-                "state", MrUnread, text,
+                "state", MrUnread, text, .flags = MR_REWRITTEN, .if_lost = MR_LOST_ASKS,
                 .doc = "PendingProposal, ProposalReady, Rebalancing, Ready, Stopped or NotReady."),
         MR_STRING("sessionId", MrUnread, text, .doc = "Changes with each proposal."),
         MR_TREE("optimizationResult", MrUnread, tree, .flags = MR_ONLY_MAP,
@@ -156,11 +156,12 @@ static const MrField status_fields[] = {
         MR_TREE("brokerLoad", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "The data, replicas, leaders and their writes of each broker, before and "
                        "after."),
-        MR_TREE("proposal", MrUnread, tree, .flags = MR_ONLY_MAP,
-                .doc = "The moves that an approval starts."),
+        MR_TREE("proposal", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_ASKS, .doc = "The moves that an approval starts."),
         MR_OBJECT("progress", MrUnread, object, MrUnread, progress_fields,
                   .doc = "How far the moves are."),
-        MR_TREE("handled", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("handled", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_ASKS,
                 .doc = "The spec and the annotation that led to this state."),
         {},
 };

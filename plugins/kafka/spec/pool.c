@@ -41,10 +41,12 @@ static int pool_rule(const void *object, MrError *err) {
 }
 
 static const MrField pool_status_fields[] = {
-        MR_INTS("nodeIds", MrUnread, integers, .doc = "Ids of the nodes of the pool."),
+        MR_INTS("nodeIds", MrUnread, integers, .flags = MR_REWRITTEN,
+                .if_lost = MR_LOST_OBSERVED_AGAIN, .doc = "Ids of the nodes of the pool."),
         MR_STRINGS("roles", MrUnread, texts, .doc = "Roles the nodes have."),
         MR_INT("replicas", MrUnread, integer, .doc = "Number of nodes there are."),
-        MR_STRING("clusterId", MrUnread, text, .doc = "Id of the cluster the pool belongs to."),
+        MR_STRING("clusterId", MrUnread, text, .if_lost = MR_LOST_OBSERVED_AGAIN,
+                  .doc = "Id of the cluster the pool belongs to."),
         MR_STRING("labelSelector", MrUnread, text, .doc = "Selector of the pods of the pool."),
         {},
 };

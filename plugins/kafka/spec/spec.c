@@ -4,8 +4,8 @@
 #include "plugins/common/safe-defaults.h"
 
 #include "cron.h"
-#include "internal/tenants.h"
 #include "internal/kafka-rules.h"
+#include "internal/tenants.h"
 #include "plugins/common/nodes/cluster.h"
 #include "probe.h"
 #include "secret-keys.h"
@@ -311,103 +311,135 @@ static const MrField quorum_fields[] = {
 
 static const MrField kafka_status_fields[] = {
         MR_LIST("listeners", MrUnread, list, MrUnread, listener_status_fields,
+                .flags = MR_REWRITTEN, .if_lost = MR_LOST_TAKEN_FROM_SPEC,
                 .doc = "Where and how clients reach the brokers."),
-        MR_TREE("listenerChecks", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("listenerChecks", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_OBSERVED_AGAIN,
                 .doc = "For each listener, which advertised names and ports have answered the "
                        "daemon, and which of those fail now."),
-        MR_TREE("teams", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("teams", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_OBSERVED_AGAIN,
                 .doc = "The usage and the limits of each namespace in millrace.io/teams."),
         MR_INT("teamsSizedAt", MrUnread, integer, .unit = "seconds since the epoch",
+               .flags = MR_REWRITTEN, .if_lost = MR_LOST_STARTS_OVER,
                .doc = "When the bytes of the teams were last measured."),
         MR_LIST("kafkaNodePools", MrUnread, list, MrUnread, pool_name_fields,
                 .doc = "Node pools of the cluster."),
-        MR_INTS("registeredNodeIds", MrUnread, integers,
+        MR_INTS("registeredNodeIds", MrUnread, integers, .flags = MR_REWRITTEN,
+                .if_lost = MR_LOST_OBSERVED_AGAIN,
                 .doc = "Ids of the brokers that are registered in a KRaft cluster."),
-        MR_INTS("cordonedBrokers", MrUnread, integers,
+        MR_INTS("cordonedBrokers", MrUnread, integers, .flags = MR_REWRITTEN,
+                .if_lost = MR_LOST_OBSERVED_AGAIN,
                 .doc = "Ids that a scale-down has cordoned. A broker that stays or returns with "
                        "such an id loses its cordon."),
-        MR_OBJECT("quorum", MrUnread, object, MrUnread, quorum_fields,
+        MR_OBJECT("quorum", MrUnread, object, MrUnread, quorum_fields, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "The controller quorum or the ZooKeeper ensemble."),
-        MR_STRING("clusterId", MrUnread, text, .doc = "Id the cluster gave itself."),
+        MR_STRING("clusterId", MrUnread, text, .if_lost = MR_LOST_OBSERVED_AGAIN,
+                  .doc = "Id the cluster gave itself."),
         MR_STRING("operatorLastSuccessfulVersion", MrUnread, text,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "Version of millrace that last found or made the cluster ready."),
-        MR_STRING("operatorLastSuccessfulBuild", MrUnread, text,
+        MR_STRING("operatorLastSuccessfulBuild", MrUnread, text, .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "Id of that millrace's build. It tells two builds of one version apart."),
-        MR_LIST("requests", MrUnread, list, MrUnread, request_fields,
-                .doc = "Pending requests and held nodes."),
-        MR_TREE(MR_PROCEDURE_KEY, MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_LIST("requests", MrUnread, list, MrUnread, request_fields, .flags = MR_REWRITTEN,
+                .if_lost = MR_LOST_ASKS, .doc = "Pending requests and held nodes."),
+        MR_TREE(MR_PROCEDURE_KEY, MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_STARTS_OVER,
                 .doc = "Long work under way, such as a scale-down: its kind, phase and progress, "
                        "and what it must undo."),
-        MR_TREE("relocation", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("relocation", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_OBSERVED_AGAIN,
                 .doc = "A move to or from another daemon: its phase, and what each side tells the "
                        "other."),
-        MR_MAP("internalTopics", MrUnread, pairs,
+        MR_MAP("internalTopics", MrUnread, pairs, .flags = MR_REWRITTEN,
+               .if_lost = MR_LOST_TAKEN_FROM_SPEC,
                .doc = "For each of Kafka's own topics, FACTOR/BROKERS as the spec last had them. "
                       "If either rises, the topic gets the replicas that it lacks."),
-        MR_STRINGS(MR_SPECIFIED_KEY, MrUnread, texts,
+        MR_STRINGS(MR_SPECIFIED_KEY, MrUnread, texts, .flags = MR_REWRITTEN,
+                   .if_lost = MR_LOST_TAKEN_FROM_SPEC,
                    .doc = "Nodes that millrace has seen in the spec, as POOL/ID or ID. A "
                           "scale-down empties only these."),
-        MR_TREE("specifiedRetention", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("specifiedRetention", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_ASKS,
                 .doc = "For each option of retention, the values from the spec that brokers may "
                        "still have. Another override that keeps more changes only after an "
                        "approval."),
-        MR_TREE("inForce", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("inForce", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_TAKEN_FROM_SPEC,
                 .doc = "What a change of the spec is compared with: the listeners, and whether "
                        "topics use tiered storage."),
-        MR_MAP("inheritedOverrides", MrUnread, pairs,
+        MR_MAP("inheritedOverrides", MrUnread, pairs, .flags = MR_REWRITTEN,
+               .if_lost = MR_LOST_ASKS,
                .doc = "Dynamic options and default quotas that Kafka had at its adoption, each "
                       "with the spec's value at that time. They stay until the spec has another "
                       "value."),
         SAFE_DEFAULTS_ROW,
-        MR_MAP(KAFKA_CHOSEN_KEY, MrUnread, pairs,
+        MR_MAP(KAFKA_CHOSEN_KEY, MrUnread, pairs, .flags = MR_REWRITTEN,
+               .if_lost = MR_LOST_OBSERVED_AGAIN,
                .doc = "Options that spec.kafka.config leaves out, with the safe values that "
                       "millrace has "
                       "chosen for them."),
-        MR_STRING("minInsyncReplicas", MrUnread, text,
+        MR_STRING("minInsyncReplicas", MrUnread, text, .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "The cluster-wide min.insync.replicas that Kafka last had from the spec."),
-        MR_MAP("specifiedVolumes", MrUnread, pairs,
+        MR_MAP("specifiedVolumes", MrUnread, pairs, .flags = MR_REWRITTEN,
+               .if_lost = MR_LOST_TAKEN_FROM_SPEC,
                .doc = "JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or "
                       "Retain for their claims. Only these are emptied."),
-        MR_TREE("specifiedSizes", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("specifiedSizes", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_TAKEN_FROM_SPEC,
                 .doc = "The bytes that the spec last had for each claim in pods. A claim may be "
                        "larger, but the spec must not fall below this."),
-        MR_TREE("approvedLosses", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("approvedLosses", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_ASKS,
                 .doc = "The partitions that an approval to empty a broker covers, while their "
                        "best replicas are elected."),
-        MR_TREE("brokerFaults", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("brokerFaults", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_OBSERVED_AGAIN,
                 .doc = "Volumes that were full or offline since their broker started, and "
                        "cancelled copies between volumes. One restart of the broker heals these."),
-        MR_TREE("brokerStarts", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("brokerStarts", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_STARTS_OVER,
                 .doc = "Whether each broker has caught up and got its leaders back since it "
                        "started."),
-        MR_TREE("remedies", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_TREE("remedies", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_STARTS_OVER,
                 .doc = "What millrace does by itself against a fault: for each remedy, its tries, "
                        "and the last request."),
-        MR_STRING("stopPhase", MrUnread, text,
+        MR_STRING("stopPhase", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "Stopping, Stopped, Starting or StartedByHand, after a request to stop "
                          "the whole cluster."),
-        MR_MAP("stopProcesses", MrUnread, pairs,
+        MR_MAP("stopProcesses", MrUnread, pairs, .flags = MR_REWRITTEN,
+               .if_lost = MR_LOST_OBSERVED_AGAIN,
                .doc = "While the cluster is stopping: the process that the stop has found on each "
                       "node."),
-        MR_MAP("droppedClaims", MrUnread, pairs,
+        MR_MAP("droppedClaims", MrUnread, pairs, .flags = MR_REWRITTEN, .if_lost = MR_LOST_ASKS,
                .doc = "Claims that version 0.2 kept (Kept), and the one that the annotation "
                       "discard-claim no longer releases (Spent)."),
-        MR_STRING("kafkaVersion", MrUnread, text,
+        MR_STRING("kafkaVersion", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "Version of Kafka that runs: the former one until every node has the "
                          "new one."),
-        MR_STRING("kafkaMetadataVersion", MrUnread, text, .doc = "Version of the metadata."),
-        MR_TREE("upgrade", MrUnread, tree, .flags = MR_ONLY_MAP,
+        MR_STRING("kafkaMetadataVersion", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN, .doc = "Version of the metadata."),
+        MR_TREE("upgrade", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,
+                .if_lost = MR_LOST_STARTS_OVER,
                 .doc = "The older metadata version or protocol that the cluster keeps. Without a "
                        "pin, undoUntil says when it rises."),
-        MR_STRING("kafkaMetadataState", MrUnread, text,
+        MR_STRING("kafkaMetadataState", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "ZooKeeper or KRaft. A migration passes KRaftMigration, KRaftDualWriting, "
                          "KRaftPostMigration and PreKRaft."),
-        MR_BOOL("mayMigrate", MrUnread, word,
+        MR_BOOL("mayMigrate", MrUnread, word, .if_lost = MR_LOST_ASKS,
                 .doc = "No request to migrate is left from an earlier version of millrace."),
         MR_OBJECT("autoRebalance", MrUnread, object, MrUnread, rebalance_status_fields,
+                  .flags = MR_REWRITTEN, .if_lost = MR_LOST_STARTS_OVER,
                   .doc = "How partitions move when brokers come, go or are uneven."),
         MR_TREE(MR_DELETIONS_KEY, MrUnread, tree, .flags = MR_ONLY_MAP,
-                .doc = "When topics with messages and users were deleted, for the last ten minutes."),
+                .if_lost = MR_LOST_STARTS_OVER,
+                .doc = "When topics with messages and users were deleted, for the last ten "
+                       "minutes."),
         MR_TREE("clusterSecurity", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "How traffic between the nodes is secured."),
         {},

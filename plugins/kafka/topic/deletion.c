@@ -27,7 +27,8 @@ static const char *doubt_of_known(const Topic *topic) {
         const char *drift = topic_drift(
                 (TopicMerge){topic_alterable(topic, agreed), topic_fields_in_kafka(topic)}, sync,
                 topic->arena);
-        return drift ? mr_arena_strf(topic->arena, "it has changed since this resource saw it (%s)", drift)
+        return drift ? mr_arena_strf(topic->arena, "it has changed since this resource saw it (%s)",
+                                     drift)
                      : NULL;
 }
 
@@ -44,12 +45,15 @@ void topic_delete(const Topic *topic) {
         if (!topic->fact.found || own_topic_find(topic->name) ||
             mr_tree_get_bool(topic->fact.found, MR_ENTITY_INTERNAL, false))
                 return;
-        if (is_unrecorded(topic) ? !topic_spec_agrees(topic, topic_fields(topic->fact.found, topic->arena))
-                                 : !topic_is_known(topic) || topic_is_recreated(topic))
+        if (is_unrecorded(topic)
+                    ? !topic_spec_agrees(topic, topic_fields(topic->fact.found, topic->arena))
+                    : !topic_is_known(topic) || topic_is_recreated(topic))
                 return;
-        /* A restored or copied resource looks like an unrecorded one, and may name another's topic. */
+        /* A restored or copied resource looks like an unrecorded one, and may name another's topic.
+         */
         mr_parts_notes(topic->out->parts)->doubt =
-                is_unrecorded(topic) ? "no status shows that this resource has managed it" : doubt_of_known(topic);
+                is_unrecorded(topic) ? "no status shows that this resource has managed it"
+                                     : doubt_of_known(topic);
         topic_add(topic, (MrEntity){.reason = "its KafkaTopic was deleted"});
 }
 

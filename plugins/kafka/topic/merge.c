@@ -122,9 +122,10 @@ static void set(MrArena *arena, MrPairs *fields, const char *field, const char *
                 mr_pairs_set(arena, fields, field, value);
 }
 
-/* A value that the resource took from Kafka is not its author's, for as long as Kafka has it. An old
- * file that is applied again would otherwise undo it unasked. */
-static bool note_taken(TopicMerge *merge, const MrTree *last, const char *field, bool is_taken, MrArena *arena) {
+/* A value that the resource took from Kafka is not its author's, for as long as Kafka has it. An
+ * old file that is applied again would otherwise undo it unasked. */
+static bool note_taken(TopicMerge *merge, const MrTree *last, const char *field, bool is_taken,
+                       MrArena *arena) {
         const char *kafka = mr_pairs_get(&merge->kafka, field) ?: "";
 
         is_taken |= is_same(mr_tree_get_string(mr_tree_get(last, "taken"), field), kafka);
@@ -163,7 +164,8 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
                 set(arena, &merge->target, field, spec);
                 base = merge->is_under_review ? kafka : base;
         }
-        const bool was_taken = note_taken(merge, last, field, mr_strings_has(&merge->taking, field), arena);
+        const bool was_taken =
+                note_taken(merge, last, field, mr_strings_has(&merge->taking, field), arena);
         if ((has_drifted || was_taken) && !merge->is_under_review)
                 mr_strings_add(arena, &merge->drifted, field);
         set(arena, &merge->agreed, field, base);

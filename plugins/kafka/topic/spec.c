@@ -43,7 +43,8 @@ static const MrField sync_rows[] = {
         MR_STRINGS("taking", MrUnread, texts,
                    .doc = "Fields that are being changed in the resource."),
         MR_MAP("taken", MrUnread, pairs,
-               .doc = "Options that the resource took from Kafka. An edit of one that could lose messages needs an approval."),
+               .doc = "Options that the resource took from Kafka. An edit of one that could lose "
+                      "messages needs an approval."),
         MR_BOOL("deletedInKafka", MrUnread, word,
                 .doc = "The topic is gone, so the resource is being deleted."),
         MR_BOOL("givenMinimum", MrUnread, word,
@@ -56,16 +57,22 @@ static const MrField sync_rows[] = {
 };
 
 static const MrField status_rows[] = {
-        MR_STRING(MR_TENANT_CLUSTER, MrUnread, text, .doc = "Namespace and name of its Kafka."),
-        MR_STRING("topicName", MrUnread, text, .doc = "Name of the topic in Kafka."),
-        MR_STRING("topicId", MrUnread, text,
+        MR_STRING(MR_TENANT_CLUSTER, MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_TAKEN_FROM_SPEC, .doc = "Namespace and name of its Kafka."),
+        MR_STRING("topicName", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_TAKEN_FROM_SPEC, .doc = "Name of the topic in Kafka."),
+        MR_STRING("topicId", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "Id of the topic. Deleting the resource deletes only the topic with this "
                          "id."),
-        MR_STRING("clusterId", MrUnread, text, .doc = "Id of the cluster that has the topic."),
-        MR_OBJECT("replicasChange", MrUnread, object, MrUnread, change_rows,
+        MR_STRING("clusterId", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
+                  .doc = "Id of the cluster that has the topic."),
+        MR_OBJECT("replicasChange", MrUnread, object, MrUnread, change_rows, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_STARTS_OVER,
                   .doc = "A change of spec.replicas that is under way."),
-        MR_OBJECT("sync", MrUnread, object, MrUnread, sync_rows,
-                  .doc = "The state of the three-way merge."),
+        MR_OBJECT("sync", MrUnread, object, MrUnread, sync_rows, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_ASKS, .doc = "The state of the three-way merge."),
         {},
 };
 

@@ -356,7 +356,9 @@ static void synchronize(const Topic *topic) {
         TopicMerge merge = {.spec = merged_fields(topic, spec_fields(topic), !topic->fact.found),
                             .kafka = topic_fields_in_kafka(topic),
                             .is_two_way = topic->is_two_way,
-.is_imported = !topic_has_base(topic) && mr_pairs_get(&topic->resource->labels, MR_IMPORTED_LABEL),
+                            .is_imported =
+                                    !topic_has_base(topic) &&
+                                    mr_pairs_get(&topic->resource->labels, MR_IMPORTED_LABEL),
                             .is_resizing = topic_is_in_procedure(topic->old),
                             .is_under_review = mr_is_under_review(topic->facts)};
         const TopicChange change = {&topic->policy, topic->name, &merge, topic->facts};

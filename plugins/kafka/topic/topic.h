@@ -72,8 +72,8 @@ typedef struct TopicMerge {
         MrStrings sending, taking; /* fields that change in Kafka, and in the resource */
         MrStrings conflicts;       /* fields that both sides changed to different values */
         MrStrings drifted;         /* fields whose value in Kafka did not come from the spec */
-        MrPairs taken;             /* options that the spec has from Kafka; "" if it has unset one */
-        bool shrinks;              /* the spec asks for fewer partitions than there are */
+        MrPairs taken; /* options that the spec has from Kafka; "" if it has unset one */
+        bool shrinks;  /* the spec asks for fewer partitions than there are */
 } TopicMerge;
 
 /* `last` is what topic_merge_record() wrote after the last merge; NULL: this is the first. */

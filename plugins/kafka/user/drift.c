@@ -21,8 +21,8 @@
 #define SEEN "%sSeenIn"
 #define KNOWN "scramIterations"          /* Kafka's number, and during a write also the next one */
 #define REFUSED "scramIterationsRefused" /* of the Secret's password, when its wait began */
-#define GENERATED "scramGenerated" /* the Secret has a new password that Kafka has yet to get */
-#define NO_REPAIR "scramNeedsApproval"   /* see may_repair() */
+#define GENERATED "scramGenerated"     /* the Secret has a new password that Kafka has yet to get */
+#define NO_REPAIR "scramNeedsApproval" /* see may_repair() */
 
 #define ANY_CLUSTER "unknown"
 #define NONE_KNOWN "none"
@@ -170,8 +170,8 @@ static void set_known(const User *user, const char *numbers) {
 }
 
 bool user_has_new_password(const User *user) {
-        return user->generates ||
-               (mr_tree_get(mr_tree_get(user->old, STATUS_MANAGES), GENERATED) && !user->is_named && !user->chosen);
+        return user->generates || (mr_tree_get(mr_tree_get(user->old, STATUS_MANAGES), GENERATED) &&
+                                   !user->is_named && !user->chosen);
 }
 
 void user_note_new_password(const User *user) {
@@ -305,8 +305,8 @@ static const char *newer_text(const User *user) {
                                                 : ""));
 }
 
-/* Someone has put another password into the generated Secret, such as that of a saved copy. The usual
- * number says nothing, because any password may have it. */
+/* Someone has put another password into the generated Secret, such as that of a saved copy. The
+ * usual number says nothing, because any password may have it. */
 static bool is_put_back(const User *user, const char *found) {
         return !user->chosen && !user->is_named && !user->source && !user_has_new_password(user) &&
                !mr_streq(found, USUAL_TEXT) && mr_streq(recorded(user, KNOWN), found) &&
@@ -326,11 +326,14 @@ const char *user_guard_password(const User *user, const MrEntity *entity) {
                 set_known(user, NONE_KNOWN);
         } else if (is_put_back(user, found)) {
                 return ask(user, mr_arena_strf(user->arena, "put back %s %s", found, next),
-                           mr_arena_strf(user->arena,
-                                         "the Secret %s was given another password than the one that %s has in Kafka, "
-                                         "and it may be one that was revoked; taking it locks out the clients with the "
-                                         "present one. Delete the Secret to get a new password instead",
-                                         user->secret, user->name));
+                           mr_arena_strf(
+                                   user->arena,
+                                   "the Secret %s was given another password than the one that %s "
+                                   "has in Kafka, "
+                                   "and it may be one that was revoked; taking it locks out the "
+                                   "clients with the "
+                                   "present one. Delete the Secret to get a new password instead",
+                                   user->secret, user->name));
         } else if (is_known(user, found) || mr_assumed(user->facts)) {
                 /* A review assumes that Kafka has the password of the old files. */
                 set_known(user, mr_arena_strf(user->arena, "%s %s", found, next));

@@ -30,25 +30,30 @@ static bool replaces_password(const User *user, const MrTree *found) {
 }
 
 static const char *ask(const User *user, bool replaces, const char *rules) {
-        const char *what = mr_arena_strf(user->arena, "%s%s%s%s",
-                                         replaces ? "replace its password with a generated one" : "",
-                                         replaces && rules ? ", and " : "",
-                                         rules ? "remove these rules: " : "", rules ?: "");
+        const char *what =
+                mr_arena_strf(user->arena, "%s%s%s%s",
+                              replaces ? "replace its password with a generated one" : "",
+                              replaces && rules ? ", and " : "",
+                              rules ? "remove these rules: " : "", rules ?: "");
 
         return mr_approval_wait(
                 user->out->parts, user->facts,
-                (MrApproval){"FirstSync", user->name, what,
-                             mr_arena_strf(user->arena,
-                                           "the user exists in Kafka, and this resource would %s; to keep %s",
-                                           what,
-                                           !rules     ? "that, name it in spec.authentication.password"
-                                           : replaces ? "them, add the rules to the spec, and name the "
-                                                        "password in spec.authentication.password"
-                                                      : "them, add them to the spec")});
+                (MrApproval){
+                        "FirstSync", user->name, what,
+                        mr_arena_strf(
+                                user->arena,
+                                "the user exists in Kafka, and this resource would %s; to keep %s",
+                                what,
+                                !rules     ? "that, name it in spec.authentication.password"
+                                : replaces ? "them, add the rules to the spec, and name the "
+                                             "password in spec.authentication.password"
+                                           : "them, add them to the spec")});
 }
 
 bool user_awaits_first_sync(const User *user) {
-        const MrTree *password = user_has_type(user->spec, USER_SCRAM_SHA_512) ? unmanaged(user, OF_PASSWORD) : NULL,
+        const MrTree *password = user_has_type(user->spec, USER_SCRAM_SHA_512)
+                                         ? unmanaged(user, OF_PASSWORD)
+                                         : NULL,
                      *acls = user->spec->authorization ? unmanaged(user, OF_ACLS) : NULL;
 
         if (user->resource->is_deleted || user_is_inherited(user))
@@ -58,8 +63,10 @@ bool user_awaits_first_sync(const User *user) {
             mr_streq(mr_pairs_get(&user->resource->annotations, FIRST_SYNC_ANNOTATION), "true"))
                 return false;
         const bool replaces = replaces_password(user, password);
-        const char *rules = acls && !user_why_no_acls(user) ? user_rules_beyond_spec(user, acls) : NULL,
+        const char *rules = acls && !user_why_no_acls(user) ? user_rules_beyond_spec(user, acls)
+                                                            : NULL,
                    *waits = replaces || rules ? ask(user, replaces, rules) : NULL;
-        mr_wait(user->out->parts, (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedChange", waits, MR_ENDS_BY_USER});
+        mr_wait(user->out->parts,
+                (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedChange", waits, MR_ENDS_BY_USER});
         return waits;
 }

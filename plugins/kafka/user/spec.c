@@ -118,13 +118,17 @@ static int user_rule(const void *object, MrError *err) {
 }
 
 static const MrField user_status_fields[] = {
-        MR_STRING(MR_TENANT_CLUSTER, MrUnread, text, .doc = "Namespace and name of its Kafka."),
-        MR_STRING("username", MrUnread, text, .doc = "The user's name in Kafka."),
-        MR_STRING("secret", MrUnread, text, .doc = "Secret that holds the credentials."),
-        MR_MAP("manages", MrUnread, pairs,
+        MR_STRING(MR_TENANT_CLUSTER, MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_TAKEN_FROM_SPEC, .doc = "Namespace and name of its Kafka."),
+        MR_STRING("username", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_TAKEN_FROM_SPEC, .doc = "The user's name in Kafka."),
+        MR_STRING("secret", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_TAKEN_FROM_SPEC, .doc = "Secret that holds the credentials."),
+        MR_MAP("manages", MrUnread, pairs, .flags = MR_REWRITTEN, .if_lost = MR_LOST_ASKS,
                .doc = "What the resource manages in Kafka (acls, scram, quotas), and under which "
                       "name. Further keys record what Kafka last had."),
-        MR_STRING("scramRevision", MrUnread, text,
+        MR_STRING("scramRevision", MrUnread, text, .flags = MR_REWRITTEN,
+                  .if_lost = MR_LOST_OBSERVED_AGAIN,
                   .doc = "A salted digest of the password that was last written to Kafka."),
         {},
 };

@@ -311,7 +311,8 @@ static bool is_current_again(const User *user, const char *former) {
 }
 
 static bool lacks_record(const User *user) {
-        return !mr_tree_get(user->old, "manages") && (user_is_inherited(user) || user_is_restored(user));
+        return !mr_tree_get(user->old, "manages") &&
+               (user_is_inherited(user) || user_is_restored(user));
 }
 
 /* A user whose name changes loses the entity of its old name first. */
@@ -343,7 +344,8 @@ static void desire_section(User *user, const Section *section) {
         }
         if (asked && !is_deleted)
                 grant(user, section, asked);
-        /* Without any record, another operator or an earlier copy of the resource may have written it. */
+        /* Without any record, another operator or an earlier copy of the resource may have written
+         * it. */
         else if (asked && lacks_record(user) && !user->policy.team && !user->foreign &&
                  !mr_tenant_is_leaving(user->resource) &&
                  mr_facts_entity(user->facts, section->kind, asked).found)

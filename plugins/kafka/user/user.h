@@ -79,10 +79,10 @@ typedef struct User {
         const char *foreign;      /* likewise: why its name gets nothing new, or NULL */
         const char *leaving;      /* a principal whose ACLs Kafka cannot delete now, or NULL */
         bool names_ca_key;
-        bool generates; /* this pass asks for a random password */
+        bool generates;      /* this pass asks for a random password */
         bool is_unconfirmed; /* see user_awaits_first_sync() */
-        bool is_revoked; /* its ACLs wait, because a revoked certificate has its name */
-        bool is_named;   /* the password is from its reference */
+        bool is_revoked;     /* its ACLs wait, because a revoked certificate has its name */
+        bool is_named;       /* the password is from its reference */
         bool asks_to_replace, replaces, manages_nothing; /* see user_guard_hand_over() */
         bool is_gone; /* Kafka shows nothing of what it had, so the record of that stays */
         bool repairs; /* its password is written despite `held`, if the controller still has one */

@@ -105,7 +105,8 @@ static MrTree *describe(Sim *sim, const MrTree *query) {
                 MrTree *found = mr_tree_need_map(mr_tree_need_map(result, "found"), kind);
                 /* A topic is empty unless a test puts a usage there. */
                 for (size_t k = 0; mr_streq(kind, "Usage") && k < mr_tree_size(names); k++)
-                        mr_tree_set_int(mr_tree_need_map(found, mr_tree_key(names, k)), "messages", 0);
+                        mr_tree_set_int(mr_tree_need_map(found, mr_tree_key(names, k)), "messages",
+                                        0);
                 for (size_t k = 0; k < mr_tree_size(all); k++)
                         if (mr_tree_bool(names, false) || mr_tree_get(names, mr_tree_key(all, k)))
                                 mr_tree_set(found, mr_tree_key(all, k), shown(mr_tree_at(all, k)));

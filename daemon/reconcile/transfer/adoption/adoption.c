@@ -110,7 +110,7 @@ bool adoption_desire(const MrResource *resource, const MrFacts *facts, bool has_
                 return false;
         }
         if (has_failed || drops_operands(adoption->phase)) {
-                *desire = desire_new_unchanged(resource, facts);
+                *desire = desire_new_unchanged(resource);
                 (*desire)->dropped = adoption->usual;
         }
         adoption->out = *desire;

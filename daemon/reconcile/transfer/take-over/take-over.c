@@ -146,7 +146,7 @@ Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,
         transfer.request = request_of(&transfer);
         if (!replaces_operands(&transfer, usual))
                 return NULL;
-        Desire *out = transfer.out = desire_new_unchanged(resource, facts);
+        Desire *out = transfer.out = desire_new_unchanged(resource);
         if (record)
                 mr_parts_own(out->parts, TAKE(record));
         transfer.foreign = foreign_fact(resource, facts, out->arena);

@@ -163,6 +163,7 @@ static void describe_quorum(const SimRequest *r) {
 }
 
 static void api_versions(const SimRequest *r) {
+        mr_tree_set_int(r->response, "finalized_features_epoch", 0);
         MR_TREE_EACH (level, r->cluster->features)
                 mr_tree_set(tree_add_named(r->response, "finalized_features", "name",
                                            mr_tree_key(r->cluster->features, level_at)),
@@ -244,7 +245,9 @@ static int64_t offset_at(const SimPartition *partition, const SimLog *log, int64
 
         if (time < 0)
                 return time == -2 ? 0 : log->end;
-        return last >= 0 && last < SIM_MESSAGES_MAX && partition->times[last] * 1000 >= time ? log->end - 1 : -1;
+        return last >= 0 && last < SIM_MESSAGES_MAX && partition->times[last] * 1000 >= time
+                       ? log->end - 1
+                       : -1;
 }
 
 /* Any replica answers, as for a debugging client. */
@@ -262,7 +265,9 @@ static void list_offsets(const SimRequest *r) {
                         else if (!log)
                                 mr_tree_set_int(entry, "error_code", NOT_LEADER);
                         else
-                                mr_tree_set_int(entry, "offset", offset_at(partition, log, mr_tree_get_int(asked, "timestamp", -1)));
+                                mr_tree_set_int(entry, "offset",
+                                                offset_at(partition, log,
+                                                          mr_tree_get_int(asked, "timestamp", -1)));
                         /* Only the record with the newest timestamp comes with its own epoch. */
                         mr_tree_set_int(entry, "leader_epoch",
                                         log && mr_tree_get_int(asked, "timestamp", -1) == -3

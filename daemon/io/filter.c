@@ -2,11 +2,10 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "sdk/alloc.h"
 #include "sdk/fd.h"
 #include "sdk/str.h"
@@ -33,21 +32,6 @@ static int pipes_open(Pipes *pipes) {
         return 0;
 }
 
-static int spawn(char *const argv[], Pipes *pipes, pid_t *ret) {
-        posix_spawn_file_actions_t actions;
-
-        (void) posix_spawn_file_actions_init(&actions);
-        (void) posix_spawn_file_actions_adddup2(&actions, pipes->in[0], STDIN_FILENO);
-        (void) posix_spawn_file_actions_adddup2(&actions, pipes->out[1], STDOUT_FILENO);
-        (void) posix_spawn_file_actions_adddup2(&actions, pipes->errors[1], STDERR_FILENO);
-        int r = posix_spawnp(ret, argv[0], &actions, NULL, argv, environ);
-        (void) posix_spawn_file_actions_destroy(&actions);
-        fd_close(&pipes->in[0]);
-        fd_close(&pipes->out[1]);
-        fd_close(&pipes->errors[1]);
-        return -r;
-}
-
 static void read_all(int fd, MrBuf *out) {
         char chunk[4096];
 
@@ -71,7 +55,6 @@ static int talk(Pipes *pipes, const void *input, size_t size, MrBuf *out, MrBuf 
 int filter_run(char *const argv[], const void *input, size_t size, MrBuf *out, MrError *err) {
         _cleanup_(pipes_done) Pipes pipes;
         _cleanup_buf_ MrBuf errors = {};
-        int status = 0;
         pid_t pid;
 
         int r = pipes_open(&pipes);
@@ -79,15 +62,17 @@ int filter_run(char *const argv[], const void *input, size_t size, MrBuf *out, M
             (size > SIZE_MAX_KIB * 1024 || fcntl(pipes.in[1], F_SETPIPE_SZ, (int) size) < 0))
                 r = -EFBIG;
         if (r >= 0)
-                r = spawn(argv, &pipes, &pid);
+                r = process_start((Process){argv, .input = pipes.in[0], .output = pipes.out[1], .errors = pipes.errors[1]}, &pid);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot run %s", argv[0]);
+        fd_close(&pipes.in[0]);
+        fd_close(&pipes.out[1]);
+        fd_close(&pipes.errors[1]);
         r = talk(&pipes, input, size, out, &errors);
-        while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-                ;
+        const int code = process_wait(pid);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "%s does not listen", argv[0]);
-        if (!WIFEXITED(status) || WEXITSTATUS(status) != 0)
+        if (code != 0)
                 return mr_fail(err, MR_DENIED, NULL, "%s failed: %s", argv[0],
                                errors.size > 0 ? mr_buf_text(&errors) : "it printed nothing");
         return 0;

@@ -317,6 +317,19 @@ Desire *desire_new_unchanged(const MrResource *resource) {
         return desire;
 }
 
+bool desire_warning_at(const Desire *desire, size_t i, DesireWarning *ret) {
+        const size_t n = mr_parts_warnings(desire->parts);
+
+        if (i >= n + mr_manifests_warnings(desire->wanted))
+                return false;
+        const MrWait *wait =
+                i < n ? mr_parts_warning_at(desire->parts, i, &ret->reason, &ret->message) : NULL;
+        ret->blocks = wait || (i >= n && mr_manifests_warning_at(desire->wanted, i - n,
+                                                                 &ret->reason, &ret->message));
+        ret->ends = wait ? wait->ends : MR_ENDS_WITH_CAUSE;
+        return true;
+}
+
 void desire_record_procedure(Desire *desire) {
         MrTree *record = mr_procedure_record(&desire->procedure);
 

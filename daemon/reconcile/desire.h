@@ -49,6 +49,15 @@ typedef struct DesireInput {
 Desire *desire_new(void);
 /* It wants nothing, and keeps the stored status, which another operator may read. */
 Desire *desire_new_unchanged(const MrResource *resource);
+
+typedef struct DesireWarning {
+        const char *reason, *message;
+        bool blocks;    /* a part of the spec is not in force */
+        MrWaitEnd ends; /* of one that blocks */
+} DesireWarning;
+
+/* The warnings of the operands, and then those of the platform. Returns false at the end. */
+bool desire_warning_at(const Desire *desire, size_t i, DesireWarning *ret);
 /* Whether other work must end before a deletion of the resource begins. */
 bool desire_defers_deletion(const Desire *desire);
 /* Writes `procedure` into `status`. */

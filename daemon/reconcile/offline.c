@@ -56,17 +56,10 @@ static void add_note(const Document *document, const char *reason, const char *m
 }
 
 static void add_notes(const Document *document, const Desire *desire, MrTree *warnings) {
-        for (size_t i = 0; warnings && i < mr_parts_warnings(desire->parts) +
-                                                       mr_manifests_warnings(desire->wanted);
-             i++) {
-                size_t n = mr_parts_warnings(desire->parts);
-                const char *reason, *message;
-                if (i < n)
-                        mr_parts_warning_at(desire->parts, i, &reason, &message);
-                else
-                        mr_manifests_warning_at(desire->wanted, i - n, &reason, &message);
-                add_note(document, reason, message, warnings);
-        }
+        DesireWarning warning;
+
+        for (size_t i = 0; warnings && desire_warning_at(desire, i, &warning); i++)
+add_note(document, warning.reason, warning.message, warnings);
 }
 
 typedef struct Careless {

@@ -45,7 +45,7 @@ typedef enum MrFactType {
         MR_FACT_TRUTH,
         MR_FACT_NUMBER,
         MR_FACT_FLAG,  /* a bool, for a finding whose absence promises nothing */
-        MR_FACT_INT64, /* this and the next are for MrNodeFact, which cannot change */
+        MR_FACT_INT64, /* this and the next: a count or a time for which 0 means none */
         MR_FACT_INT,
         MR_FACT_TREE,
         MR_FACT_WORD,   /* an enum that is written as one of `words` */

@@ -1,9 +1,9 @@
 #include "effect.h"
 
-#include <arpa/inet.h>
 #include <fnmatch.h>
 #include <string.h>
 
+#include "internal/network.h"
 #include "sdk/approval.h"
 #include "sdk/loss.h"
 #include "sdk/verdict.h"
@@ -18,42 +18,20 @@ static size_t next_word(const char **list) {
         return strcspn(*list, SEPARATORS);
 }
 
-typedef struct Range {
-        int family; /* 0: the word is no range in CIDR notation */
-        int64_t bits;
-        uint8_t bytes[sizeof(struct in6_addr)];
-} Range;
+static bool read_range(const char *word, size_t size, Network *ret) {
+        _cleanup_free_ char *text = memchr(word, '/', size) ? mr_strndup(word, size) : NULL;
 
-static Range range_of(const char *word, size_t size) {
-        if (!memchr(word, '/', size))
-                return (Range){};
-        _cleanup_free_ char *text = mr_strndup(word, size);
-        char *slash = strchr(text, '/');
-        Range range = {.family = strchr(text, ':') ? AF_INET6 : AF_INET};
-
-        *slash = '\0';
-        if (inet_pton(range.family, text, range.bytes) != 1 ||
-            mr_parse_int(slash + 1, &range.bits) < 0 || range.bits < 0 || range.bits > 128)
-                return (Range){};
-        return range;
-}
-
-static bool range_covers(Range outer, Range inner) {
-        if (!outer.family || outer.family != inner.family || outer.bits > inner.bits)
-                return false;
-        for (int64_t i = 0; i < outer.bits; i++)
-                if ((outer.bytes[i / 8] ^ inner.bytes[i / 8]) & (0x80 >> i % 8))
-                        return false;
-        return true;
+        return network_parse(text, ret);
 }
 
 /* A range of addresses also stands for those within it. */
 static bool has_word(const char *list, const char *word, size_t size) {
-        const Range range = range_of(word, size);
+        Network inner, outer;
+        const bool is_range = read_range(word, size, &inner);
 
         for (size_t n; (n = next_word(&list)) > 0; list += n)
                 if ((n == size && strncasecmp(list, word, n) == 0) ||
-                    (range.family && range_covers(range_of(list, n), range)))
+                    (is_range && read_range(list, n, &outer) && network_contains(&outer, &inner)))
                         return true;
         return false;
 }

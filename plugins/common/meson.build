@@ -10,6 +10,7 @@ operand_common_sources += effect_sources + files(
   'former.c',
   'in-force.c',
   'mirrored.c',
+  'objects.c',
   'probe.c',
   'safe-defaults.c',
   'same-settings.c',

@@ -1,24 +1,13 @@
 #include "bridge-peers.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 
+#include "internal/network.h"
 #include "internal/peers.h"
 #include "plugins/common/safe-defaults.h"
 #include "sdk/java-properties.h"
 
 #define PATH "metadata.annotations[\"" BRIDGE_PEERS_ANNOTATION "\"]"
-
-static bool is_network(const char *text) {
-        _cleanup_free_ char *address = mr_strndup(text, strcspn(text, "/"));
-        unsigned char bytes[sizeof(struct in6_addr)];
-        int64_t bits;
-
-        if (!mr_matches(text, "[^/]+/[0-9]{1,3}") || mr_parse_int(strchr(text, '/') + 1, &bits) < 0)
-                return false;
-        return (inet_pton(AF_INET, address, bytes) == 1 && bits <= 32) ||
-               (inet_pton(AF_INET6, address, bytes) == 1 && bits <= 128);
-}
 
 static const char *written(const MrResource *resource) {
         return mr_pairs_get(&resource->annotations, BRIDGE_PEERS_ANNOTATION);
@@ -29,7 +18,7 @@ int bridge_peers_admit(const MrResource *resource, MrError *err) {
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const char *text = mr_tree_string(mr_tree_at(list, i));
-                if (!is_network(text))
+                if (!network_is_cidr(text))
                         return mr_fail(err, MR_INVALID, PATH,
                                        "\"%.64s\" is not a network; write networks in CIDR "
                                        "notation, as in 10.0.0.0/8,192.0.2.7/32",
@@ -46,7 +35,7 @@ static MrStrings peers_of(const Workers *workers) {
 
         mr_strings_add(workers->arena, &peers, MR_PEER_MACHINES);
         for (size_t i = 0; i < mr_tree_size(list); i++)
-                if (is_network(mr_tree_string(mr_tree_at(list, i))))
+                if (network_is_cidr(mr_tree_string(mr_tree_at(list, i))))
                         mr_strings_add(workers->arena, &peers, mr_tree_string(mr_tree_at(list, i)));
         return peers;
 }

@@ -3,6 +3,7 @@
 #include "zookeeper.h"
 
 #include "plugins/common/java/jmx.h"
+#include "plugins/common/objects.h"
 #include "tags.h"
 
 #define COMPONENT "zookeeper"
@@ -39,15 +40,6 @@ static MrPairs selector_of(const Ensemble *ensemble) {
 
 /* --- tags */
 
-static void tag_volume(const Ensemble *ensemble, MrVolume *volume) {
-        volume->tags = tags_of(ensemble, "persistentVolumeClaim");
-        if (!volume->delete_claim)
-                volume->tags.stays = true;
-        tags_annotate(ensemble->arena, &volume->tags, "strimzi.io/delete-claim",
-                      volume->delete_claim ? "true" : "false");
-        volume->storage = mr_tree_find(ensemble->resource->tree, "spec.zookeeper.storage", false);
-}
-
 /* Kafka's image includes ZooKeeper. */
 static const char *image_of(const Ensemble *ensemble, const MrTree *spec) {
         const char *own = mr_tree_get_string(spec, "image");
@@ -59,7 +51,7 @@ static void tag_workload(const Ensemble *ensemble, MrWorkload *workload) {
         const MrTree *spec = mr_tree_find(ensemble->resource->tree, "spec.zookeeper", false);
         MrArena *arena = ensemble->arena;
 
-        workload->resources = mr_tree_get(spec, "resources");
+        objects_read_section(workload, spec);
         workload->image = image_of(ensemble, spec);
         workload->service = name_of(ensemble, "-nodes");
         workload->account = name_of(ensemble, "");
@@ -72,20 +64,11 @@ static void tag_workload(const Ensemble *ensemble, MrWorkload *workload) {
         workload->stop_timeout_sec = mr_tree_get_int(workload->pod, "terminationGracePeriodSeconds",
                                                      workload->stop_timeout_sec);
         workload->container = template_of(ensemble, "zookeeperContainer");
-        workload->readiness = mr_tree_get(spec, "readinessProbe");
-        workload->liveness = mr_tree_get(spec, "livenessProbe");
-}
-
-static void tag_guard(const Ensemble *ensemble, MrGuard *guard) {
-        guard->selector = selector_of(ensemble);
-        guard->tags = tags_of(ensemble, "podDisruptionBudget");
-        guard->max_unavailable =
-                mr_tree_get_int(guard->tags.template, "maxUnavailable", guard->max_unavailable);
 }
 
 static void tag_part(const Ensemble *ensemble, MrPart *part) {
         if (part->kind == MR_PART_VOLUME && is_member(ensemble, part->volume.node))
-                tag_volume(ensemble, &part->volume);
+                objects_tag_volume(ensemble->arena, &part->volume, tags_of(ensemble, "persistentVolumeClaim"), mr_tree_find(ensemble->resource->tree, "spec.zookeeper.storage", false));
         else if (part->kind == MR_PART_WORKLOAD && is_member(ensemble, part->workload.node))
                 tag_workload(ensemble, &part->workload);
         else if (part->kind == MR_PART_CERTIFICATE && is_member(ensemble, part->certificate.name))
@@ -94,7 +77,7 @@ static void tag_part(const Ensemble *ensemble, MrPart *part) {
                  mr_streq(part->secret.name, name_of(ensemble, "-jmx")))
                 part->secret.tags = tags_of(ensemble, "jmxSecret");
         else if (part->kind == MR_PART_GUARD && mr_streq(part->guard.group, name_of(ensemble, "")))
-                tag_guard(ensemble, &part->guard);
+                objects_tag_guard(&part->guard, selector_of(ensemble), tags_of(ensemble, "podDisruptionBudget"));
 }
 
 /* --- services, account and firewall */
@@ -119,17 +102,6 @@ static void add_service(const Ensemble *ensemble, const char *suffix, MrReach re
                                                  .tags = tags_of(ensemble, template)}});
 }
 
-/* Auxiliary ports, such as metrics, are open to all. */
-static size_t aside_accesses(const Ensemble *ensemble, const MrParts *parts, MrAccess *ret) {
-        size_t n = 0;
-
-        PART_EACH (part, parts, MR_PART_ENDPOINT)
-                if (part->endpoint.is_aside && !part->endpoint.loopback_only &&
-                    mr_streq(part->endpoint.node, ensemble_node(ensemble, 0)))
-                        ret[n++] = (MrAccess){.port = part->endpoint.port};
-        return n;
-}
-
 /* Members talk among themselves; brokers and millrace are clients. */
 static void add_firewall(const Ensemble *ensemble, MrParts *parts) {
         MrArena *arena = ensemble->arena;
@@ -140,12 +112,11 @@ static void add_firewall(const Ensemble *ensemble, MrParts *parts) {
         peers[0].labels = selector_of(ensemble);
         mr_pairs_set(arena, &peers[1].labels, "strimzi.io/name",
                      mr_arena_strf(arena, "%s-kafka", ensemble->resource->name));
-        mr_pairs_set(arena, &peers[2].labels, "strimzi.io/kind", "cluster-operator");
-        peers[2].is_anywhere = true;
+        peers[2] = objects_operator_peer(arena);
         for (size_t i = 1; i < N_PORTS; i++)
                 accesses[n++] = (MrAccess){.port = ports[i].port, .peers = peers, .n_peers = 1};
         accesses[n++] = (MrAccess){.port = ports[0].port, .peers = peers, .n_peers = 3};
-        n += aside_accesses(ensemble, parts, accesses + n);
+        n += objects_open_ports(parts, ensemble_node(ensemble, 0), accesses + n);
         mr_parts_add(
                 parts,
                 (MrPart){.kind = MR_PART_FIREWALL,

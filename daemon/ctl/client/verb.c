@@ -1,9 +1,9 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "ctl/client/client.h"
 #include "ctl/private-folder.h"
 #include "io/command-name.h"
@@ -73,17 +73,16 @@ static int store_files(Ctl *ctl, const Request *request, Client *client) {
 
 /* The owner has no access to the daemon, so only a child takes that identity. */
 static int store_as_owner(Ctl *ctl, const Request *request, Client *client) {
-        int status = 0;
-
         (void) fflush(NULL);
         pid_t pid = fork();
         if (pid == 0) {
                 int code = store_files(ctl, request, client);
                 _exit(fflush(NULL) == 0 ? code : CTL_FAILED);
         }
-        if (pid < 0 || waitpid(pid, &status, 0) < 0)
+        if (pid < 0)
                 return ctl_fail_text(ctl, "cannot start a process: %s", strerror(errno));
-        return WIFEXITED(status) ? WEXITSTATUS(status) : CTL_FAILED;
+        const int code = process_wait(pid);
+        return code < 0 ? CTL_FAILED : code;
 }
 
 static int run_once(Ctl *ctl, Request *request) {

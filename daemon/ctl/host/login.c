@@ -2,14 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/utsname.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "base/file.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -50,46 +49,19 @@ int login_parse(const char *text, Login *ret, MrError *err) {
         return 0;
 }
 
-static int child_wait(pid_t pid, int output, MrBuf *out) {
-        char chunk[4096];
-        int status = 0;
-
-        for (ssize_t n; (n = read(output, chunk, sizeof(chunk))) > 0;)
-                if (out && out->size < OUTPUT_MAX)
-                        mr_buf_append(out, chunk, (size_t) n);
-        if (waitpid(pid, &status, 0) < 0)
-                return -errno;
-        return WIFEXITED(status) ? WEXITSTATUS(status) : SSH_FAILED;
-}
-
 /* Returns the exit code. Unlike filter_run(), the child keeps stderr and reads input of any size.
  */
 static int child_run(const Login *login, const char *const *words, int input, MrBuf *out,
                      MrError *err) {
         char *argv[WORDS_MAX + 1] = {};
-        posix_spawn_file_actions_t files;
-        int output[2];
-        pid_t pid = 0;
 
         for (size_t i = 0; i < WORDS_MAX && words[i]; i++)
                 memcpy(&argv[i], &words[i], sizeof(char *));
-        if (pipe2(output, O_CLOEXEC) < 0)
-                return mr_fail_errno(err, errno, NULL, "cannot create a pipe");
         (void) fflush(NULL);
-        (void) posix_spawn_file_actions_init(&files);
-        if (input >= 0)
-                (void) posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
-        else
-                (void) posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY,
-                                                        0);
-        (void) posix_spawn_file_actions_adddup2(
-                &files, login->output > 0 ? login->output : output[1], STDOUT_FILENO);
-        int r = -posix_spawnp(&pid, words[0], &files, NULL, argv, environ);
-        (void) posix_spawn_file_actions_destroy(&files);
-        close(output[1]);
-        if (r >= 0)
-                r = child_wait(pid, output[0], out);
-        close(output[0]);
+        int r = process_run((Process){argv, .input = input >= 0 ? input : PROCESS_DISCARD,
+                                      .output = login->output > 0 ? login->output : PROCESS_CAPTURE},
+                            out);
+        r = r == -ECANCELED ? SSH_FAILED : r;
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot run %s", words[0]) : r;
 }
 

@@ -3,9 +3,9 @@
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "base/file.h"
 #include "ctl/ctl-api.h"
 #include "ctl/losses.h"
@@ -44,16 +44,13 @@ static const char *env_or(const char *name, const char *otherwise) {
 static int run_editor(const char *path, MrError *err) {
         const char *editor = env_or("VISUAL", env_or("EDITOR", "vi"));
         _cleanup_free_ char *command = mr_strf("exec %s \"$1\"", editor);
-        int status = -1;
+        _cleanup_free_ char *file = mr_strdup(path);
+        char *const arguments[] = {"/bin/sh", "-c", command, "sh", file, NULL};
+        pid_t pid;
 
-        pid_t pid = fork();
-        if (pid == 0) {
-                execl("/bin/sh", "sh", "-c", command, "sh", path, NULL);
-                _exit(127);
-        }
+        int status = process_start((Process){arguments}, &pid);
         void (*handler)(int) = signal(SIGINT, SIG_IGN);
-        while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR)
-                continue;
+        status = status < 0 ? status : process_wait(pid);
         (void) signal(SIGINT, handler);
         if (status != 0)
                 return mr_fail(err, MR_INVALID, NULL,

@@ -55,19 +55,13 @@ static void add_ignored(Engine *engine, const Document *document, MrTree *list) 
 
 /* The warnings that the status would have. Many explain why a change will not happen. */
 static MrTree *warnings_of(Engine *engine, const Document *document, const Desire *desire) {
-        size_t n = mr_parts_warnings(desire->parts);
         MrTree *list = mr_tree_new_list();
+        DesireWarning warning;
 
         add_ignored(engine, document, list);
-        for (size_t i = 0; i < n + mr_manifests_warnings(desire->wanted); i++) {
-                const char *reason, *message;
-                if (i < n)
-                        mr_parts_warning_at(desire->parts, i, &reason, &message);
-                else
-                        mr_manifests_warning_at(desire->wanted, i - n, &reason, &message);
-                add_warning(list, reason, message);
-        }
-        return list;
+        for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
+add_warning(list, warning.reason, warning.message);
+return list;
 }
 
 static Tracked *find_known(const Engine *engine, const MrResource *resource) {

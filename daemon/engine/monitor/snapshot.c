@@ -140,16 +140,12 @@ static void add_placement(MrTree *tree, const Desire *desire, const MrFacts *fac
 }
 
 static void note_blocking(Probing *state, const Desire *desire) {
-        const char *reason, *message;
+        DesireWarning warning;
 
-        mr_tree_free(state->blocking);
-        state->blocking = mr_tree_new_map();
-        for (size_t i = 0; i < mr_parts_warnings(desire->parts); i++)
-                if (mr_parts_warning_at(desire->parts, i, &reason, &message))
-                        mr_tree_set_bool(state->blocking, reason, true);
-        for (size_t i = 0; i < mr_manifests_warnings(desire->wanted); i++)
-                if (mr_manifests_warning_at(desire->wanted, i, &reason, &message))
-                        mr_tree_set_bool(state->blocking, reason, true);
+mr_tree_free(state->blocking);
+state->blocking = mr_tree_new_map();
+        for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
+if (warning.blocks) mr_tree_set_bool(state->blocking, warning.reason, true);
 }
 
 const MrTree *monitor_blocking(const Tracked *tracked) {

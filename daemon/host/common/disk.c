@@ -3,15 +3,14 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "base/file.h"
 #include "files.h"
 #include "node.h"
@@ -60,37 +59,12 @@ char *disk_unit_name(const char *path) {
         return unit_name(path, ".mount");
 }
 
-static int spawn(char *const arguments[], MrBuf *out) {
-        posix_spawn_file_actions_t actions;
-        char block[1024];
-        int pipes[2], status = 0;
-        pid_t pid;
-
-        if (pipe2(pipes, O_CLOEXEC) < 0)
-                return -errno;
-        posix_spawn_file_actions_init(&actions);
-        posix_spawn_file_actions_adddup2(&actions, pipes[1], STDOUT_FILENO);
-        posix_spawn_file_actions_adddup2(&actions, pipes[1], STDERR_FILENO);
-        int r = -posix_spawnp(&pid, arguments[0], &actions, NULL, arguments, environ);
-        posix_spawn_file_actions_destroy(&actions);
-        (void) close(pipes[1]);
-        for (ssize_t n; r == 0 && (n = read(pipes[0], block, sizeof(block))) > 0;)
-                mr_buf_append(out, block, (size_t) n);
-        (void) close(pipes[0]);
-        if (r < 0)
-                return r;
-        while (waitpid(pid, &status, 0) < 0)
-                if (errno != EINTR)
-                        return -errno;
-        return WIFEXITED(status) ? WEXITSTATUS(status) : -EPROTO;
-}
-
 int disk_run(const char *const arguments[], MrBuf *out) {
         char *copied[ARGUMENTS_MAX + 1] = {};
 
         for (size_t i = 0; i < ARGUMENTS_MAX && arguments[i]; i++)
                 copied[i] = mr_strdup(arguments[i]);
-        int r = spawn(copied, out);
+        int r = process_run((Process){copied, .output = PROCESS_CAPTURE, .errors = PROCESS_CAPTURE}, out);
         for (size_t i = 0; copied[i]; i++)
                 free(copied[i]);
         return r;

@@ -35,21 +35,12 @@ static void peers_done(Peers *peers) {
 }
 
 bool peer_network_read(const char *text, PeerNetwork *ret) {
-        _cleanup_free_ char *address = text ? mr_strndup(text, strcspn(text, "/")) : NULL;
-        unsigned char bytes[sizeof(struct in6_addr)];
-        char plain[INET6_ADDRSTRLEN];
+        Network network;
 
-        if (!address)
+        if (!network_parse(text, &network))
                 return false;
-        ret->family = strchr(address, ':') ? AF_INET6 : AF_INET;
-        int64_t most = ret->family == AF_INET ? 32 : 128, bits = most;
-        if (inet_pton(ret->family, address, bytes) != 1 ||
-            !inet_ntop(ret->family, bytes, plain, sizeof(plain)))
-                return false;
-        const char *slash = strchr(text, '/');
-        if (slash && (mr_parse_int(slash + 1, &bits) < 0 || bits < 0 || bits > most))
-                return false;
-        (void) snprintf(ret->text, sizeof(ret->text), "%s/%d", plain, (int) bits);
+        ret->family = network.family;
+        network_format(&network, ret->text);
         return true;
 }
 

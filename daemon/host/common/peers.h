@@ -11,6 +11,7 @@
  * A file "fence" has lines "PORT ADDRESS". That address and this host cannot reach each other on
  * that port, whatever the other files allow. */
 
+#include "internal/network.h"
 #include "sdk/error.h"
 #include "sdk/str.h"
 
@@ -28,7 +29,7 @@
 /* "ADDRESS" or "ADDRESS/BITS", parsed and reformatted so that no input text is passed on. */
 typedef struct PeerNetwork {
         int family; /* AF_INET or AF_INET6 */
-        char text[sizeof("ffff:ffff:ffff:ffff:ffff:ffff:255.255.255.255/128")];
+        char text[NETWORK_TEXT_MAX];
 } PeerNetwork;
 
 /* Returns false if `text` is NULL or invalid. */

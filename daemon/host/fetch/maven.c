@@ -7,21 +7,19 @@
 #include <curl/curl.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/file.h"
 #include "fetch.h"
+#include "internal/process.h"
 #include "sdk/str.h"
 
 #define GOAL "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
 #define PROJECT                                                                                    \
         "<project><modelVersion>4.0.0</modelVersion><groupId>millrace</groupId>"                   \
         "<artifactId>artifacts</artifactId><version>1</version>"
-#define OUTPUT_MAX (1024U * 1024)
 
 DEFINE_CLEANUP(CURLU *, curl_url_cleanup);
 
@@ -120,13 +118,8 @@ static int files_write(const HostArtifact *artifact, const char *scratch, MrErro
         return r < 0 ? r : file_put(scratch, "settings.xml", settings.data, err);
 }
 
-static int maven_failed(const char *scratch, MrError *err) {
-        _cleanup_free_ char *path = mr_strf("%s/output", scratch);
-        _cleanup_buf_ MrBuf output = {};
-        const char *line = read_file_capped(path, OUTPUT_MAX, &output, NULL) < 0
-                                   ? ""
-                                   : mr_buf_text(&output),
-                   *error = strstr(line, "[ERROR] ");
+static int maven_failed(const char *line, MrError *err) {
+        const char *error = strstr(line, "[ERROR] ");
         char shown[500];
         size_t n = 0;
 
@@ -162,25 +155,15 @@ static int maven_run(const char *scratch, char *project, const char *target,
                 "-Dmaven.wagon.http.ssl.insecure=true",
                 "-Dmaven.wagon.http.ssl.allowall=true",
                 NULL};
-        posix_spawn_file_actions_t actions;
-        int status;
-        pid_t pid;
+        _cleanup_buf_ MrBuf printed = {};
 
-        posix_spawn_file_actions_init(&actions);
-        posix_spawn_file_actions_addchdir_np(&actions, scratch);
-        posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "output",
-                                         O_WRONLY | O_CREAT | O_TRUNC, 0600);
-        posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
-        int r = posix_spawnp(&pid, "mvn", &actions, NULL, arguments, environ);
-        posix_spawn_file_actions_destroy(&actions);
-        if (r != 0)
+        const int r = process_run((Process){arguments, .directory = scratch, .output = PROCESS_CAPTURE, .errors = PROCESS_CAPTURE}, &printed);
+        if (r < 0 && r != -ECANCELED)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "cannot run mvn: %s; install Maven on this host, or use an artifact "
                                "of the type tgz",
-                               strerror(r));
-        if (waitpid(pid, &status, 0) < 0)
-                return mr_fail_errno(err, errno, NULL, "cannot wait for mvn");
-        return status == 0 ? 0 : maven_failed(scratch, err);
+                               strerror(-r));
+        return r == 0 ? 0 : maven_failed(mr_buf_text(&printed), err);
 }
 
 int fetch_maven(const HostArtifact *artifact, const char *scratch, const char *target,

@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "host/common/peers.h"
@@ -38,17 +38,13 @@ _Noreturn static void load_child(void) {
 }
 
 static int load(MrError *err) {
-        int status;
         pid_t child = fork();
 
         if (child < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot start " PEERS_FILTER);
         if (child == 0)
                 load_child();
-        while (waitpid(child, &status, 0) < 0)
-                if (errno != EINTR)
-                        return mr_fail_errno(err, errno, NULL, "lost " PEERS_FILTER);
-        return status == 0 ? 0
+        return process_wait(child) == 0 ? 0
                            : mr_fail(err, MR_TRANSIENT, NULL,
                                      "the packet filter refused the rules of " RULES
                                      "; the lines above say why");

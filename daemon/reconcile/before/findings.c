@@ -39,19 +39,10 @@ static void add_approvals(const Asked *asked, MrTree *report) {
 }
 
 static void add_warnings(const Desire *desire, MrTree *report) {
-        const size_t n = mr_parts_warnings(desire->parts);
+        DesireWarning warning;
 
-        for (size_t i = 0; i < n + mr_manifests_warnings(desire->wanted); i++) {
-                const char *reason, *message;
-                const MrWait *wait =
-                        i < n ? mr_parts_warning_at(desire->parts, i, &reason, &message) : NULL;
-                const bool blocks =
-                        i < n ? wait != NULL
-                              : mr_manifests_warning_at(desire->wanted, i - n, &reason, &message);
-                if ((!wait || wait->ends != MR_ENDS_BY_ITSELF) &&
-                    !mr_tree_element(mr_tree_get(report, "approvals"), "reason", reason))
-                        before_add(report, blocks ? "waits" : "warnings", reason, "%s", message);
-        }
+        for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
+if (warning.ends != MR_ENDS_BY_ITSELF && !mr_tree_element(mr_tree_get(report, "approvals"), "reason", warning.reason)) before_add(report, warning.blocks ? "waits" : "warnings", warning.reason, "%s", warning.message);
 }
 
 MrTree *findings_faults(const Pass *pass) {

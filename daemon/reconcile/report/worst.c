@@ -174,21 +174,11 @@ static void find_deletion(const WorstInput *input, const Step *step, MrTree *rep
 }
 
 static void find_risks(const WorstInput *input, MrTree *report) {
-        const Desire *desire = input->desire;
-        size_t n = mr_parts_warnings(desire->parts);
+        DesireWarning warning;
 
-        for (size_t i = 0; i < n + mr_manifests_warnings(desire->wanted); i++) {
-                const char *reason, *message;
-                if (i < n)
-                        mr_parts_warning_at(desire->parts, i, &reason, &message);
-                else
-                        mr_manifests_warning_at(desire->wanted, i - n, &reason, &message);
-                /* The user of a single host knows that the nodes share it. */
-                if (mr_streq(reason, MR_SHARED_HOST)
-                            ? mr_tree_size(mr_environment(input->facts)->machines) > 1
-                            : rank_of(reason) < MR_ELEMENTS(ranking))
-                        add(report, RISKS, reason, message);
-        }
+/* The user of a single host knows that the nodes share it. */
+        for (size_t i = 0; desire_warning_at(input->desire, i, &warning); i++)
+if (mr_streq(warning.reason, MR_SHARED_HOST) ? mr_tree_size(mr_environment(input->facts)->machines) > 1 : rank_of(warning.reason) < MR_ELEMENTS(ranking)) add(report, RISKS, warning.reason, warning.message);
 }
 
 void worst_find(const WorstInput *input, MrTree *report) {

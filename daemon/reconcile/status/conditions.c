@@ -128,16 +128,10 @@ static void add_document_warnings(Conditions *list, const JudgeInput *input) {
 }
 
 static void add_desire_warnings(Conditions *list, const Desire *desire) {
-        const char *reason, *message;
+        DesireWarning warning;
 
-        for (size_t i = 0; i < mr_parts_warnings(desire->parts); i++) {
-                mr_parts_warning_at(desire->parts, i, &reason, &message);
-                add_warning(list, reason, message);
-        }
-        for (size_t i = 0; i < mr_manifests_warnings(desire->wanted); i++) {
-                mr_manifests_warning_at(desire->wanted, i, &reason, &message);
-                add_warning(list, reason, message);
-        }
+        for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
+add_warning(list, warning.reason, warning.message);
 }
 
 /* A pause hides other new warnings, but not that the key of a CA was copied. */

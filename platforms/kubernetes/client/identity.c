@@ -3,12 +3,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "alloc.h"
 #include "pace.h"
 #include "str.h"
@@ -200,28 +200,8 @@ static char **environment_of(const KubeExec *exec) {
  * discarded because it may contain secrets. */
 static int spawn(const KubeExec *exec, int output, pid_t *ret) {
         _cleanup_free_ char **environment = environment_of(exec);
-        posix_spawn_file_actions_t actions;
-        posix_spawnattr_t attributes;
-        sigset_t none, all;
 
-        (void) sigemptyset(&none);
-        (void) sigfillset(&all);
-        (void) posix_spawn_file_actions_init(&actions);
-        (void) posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-        (void) posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-        (void) posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-        (void) posix_spawnattr_init(&attributes);
-        (void) posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP |
-                                                             POSIX_SPAWN_SETSIGMASK |
-                                                             POSIX_SPAWN_SETSIGDEF);
-        (void) posix_spawnattr_setpgroup(&attributes, 0);
-        (void) posix_spawnattr_setsigmask(&attributes, &none);
-        (void) posix_spawnattr_setsigdefault(&attributes, &all);
-        int r = posix_spawnp(ret, exec->command, &actions, &attributes, exec->arguments,
-                             environment);
-        (void) posix_spawn_file_actions_destroy(&actions);
-        (void) posix_spawnattr_destroy(&attributes);
-        return -r;
+        return process_start((Process){exec->arguments, environment, .input = PROCESS_DISCARD, .output = output, .errors = PROCESS_DISCARD, .has_own_group = true}, ret);
 }
 
 static int follow(Identity *identity, int *take_fd) {
@@ -256,7 +236,7 @@ static int run(Identity *identity) {
                 return 0;
         (void) kill(-identity->pid, SIGKILL);
         if (!identity->child)
-                (void) waitpid(identity->pid, NULL, 0);
+                (void) process_wait(identity->pid);
         return r;
 }
 

@@ -1,58 +1,17 @@
 /* Subtracts exceptions from networks, because the filter has only an allow list. 10.0.0.0/8 except
  * 10.128.0.0/9 is 10.0.0.0/9. */
 
-#include <arpa/inet.h>
-#include <string.h>
-
+#include "internal/network.h"
 #include "lower.h"
 #include "str.h"
 
-typedef struct Network {
-        unsigned char address[sizeof(struct in6_addr)];
-        int family;
-        int64_t bits; /* prefix length */
-} Network;
-
-static void bit_clear(Network *network, int64_t i) {
-        network->address[i / 8] &= (unsigned char) ~(0x80U >> i % 8);
-}
-
+/* Clears the bits after the prefix. */
 static bool network_read(const char *text, Network *ret) {
-        const char *slash = strchr(text, '/');
-        _cleanup_free_ char *address = mr_strndup(text, strcspn(text, "/"));
-
-        *ret = (Network){.family = strchr(text, ':') ? AF_INET6 : AF_INET};
-        ret->bits = ret->family == AF_INET ? 32 : 128;
-        int64_t all = ret->bits;
-        if (inet_pton(ret->family, address, ret->address) != 1 ||
-            (slash && mr_parse_int(slash + 1, &ret->bits) < 0))
+        if (!network_parse(text, ret))
                 return false;
-        for (int64_t i = ret->bits; i < all; i++)
-                bit_clear(ret, i);
+        for (int i = ret->bits; i < (int) sizeof(ret->address) * 8; i++)
+                ret->address[i / 8] &= (unsigned char) ~(0x80U >> i % 8);
         return true;
-}
-
-static bool bit_of(const Network *network, int64_t i) {
-        return network->address[i / 8] & (0x80U >> i % 8);
-}
-
-/* Whether one of them is inside the other. */
-static bool overlap(const Network *a, const Network *b) {
-        int64_t bits = a->bits < b->bits ? a->bits : b->bits;
-
-        if (a->family != b->family)
-                return false;
-        for (int64_t i = 0; i < bits; i++)
-                if (bit_of(a, i) != bit_of(b, i))
-                        return false;
-        return true;
-}
-
-static void network_write(MrArena *arena, const Network *network, MrStrings *ret) {
-        char text[INET6_ADDRSTRLEN];
-
-        inet_ntop(network->family, network->address, text, sizeof(text));
-        mr_strings_add(arena, ret, mr_arena_strf(arena, "%s/%d", text, (int) network->bits));
 }
 
 /* Splits the network until each half is wholly allowed or excluded. Stops at the limit, because
@@ -64,15 +23,14 @@ static void add_rest(MrArena *arena, Network network, const Network *except, siz
         if (ret->n > LOWER_NETWORKS_MAX)
                 return;
         for (size_t i = 0; i < n; i++) {
-                if (!overlap(&network, &except[i]))
-                        continue;
-                if (except[i].bits <= network.bits)
+                if (network_contains(&except[i], &network))
                         return;
-                is_touched = true;
+                is_touched |= network_contains(&network, &except[i]);
         }
         if (!is_touched) {
-                network_write(arena, &network, ret);
-                return;
+                char text[NETWORK_TEXT_MAX];
+                network_format(&network, text);
+                return mr_strings_add(arena, ret, mr_arena_strdup(arena, text));
         }
         int64_t i = network.bits++;
         add_rest(arena, network, except, n, ret);

@@ -14,7 +14,7 @@
 #define LOGGED_OUT "Transferred: sent "
 
 static const char *const fixed[] = {
-        "ssh",
+        SSH_PROGRAM,
         "-T",
         "-lmillrace-remote",
         "-oBatchMode=yes",

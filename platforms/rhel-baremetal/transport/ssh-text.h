@@ -4,6 +4,7 @@
 
 #include "link.h"
 
+#define SSH_PROGRAM "/usr/bin/ssh"
 /* The name of the host in its file of known hosts. */
 #define SSH_ALIAS "pinned"
 

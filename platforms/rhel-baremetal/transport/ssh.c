@@ -3,17 +3,16 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "internal/process.h"
 #include "ssh-text.h"
 #include "str.h"
 
-#define SSH_PROGRAM "/usr/bin/ssh"
 /* -F skips /etc/ssh/ssh_config, which is where RHEL includes its crypto policy. */
 #define CRYPTO_POLICY "/etc/crypto-policies/back-ends/openssh.config"
 #define STDERR_MAX 8192U
@@ -55,27 +54,6 @@ static int on_ended(sd_event_source *source, const siginfo_t *info _unused_, voi
         return 0;
 }
 
-/* The daemon blocks signals, and its environment may hold secrets. Returns an errno. */
-static int spawn(char **arguments, int socket, int errors, pid_t *ret) {
-        char path[] = "PATH=/usr/bin:/bin", *environment[] = {path, NULL};
-        posix_spawn_file_actions_t files;
-        posix_spawnattr_t attributes;
-        sigset_t none;
-
-        (void) sigemptyset(&none);
-        (void) posix_spawnattr_init(&attributes);
-        (void) posix_spawnattr_setsigmask(&attributes, &none);
-        (void) posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-        (void) posix_spawn_file_actions_init(&files);
-        (void) posix_spawn_file_actions_adddup2(&files, socket, STDIN_FILENO);
-        (void) posix_spawn_file_actions_adddup2(&files, socket, STDOUT_FILENO);
-        (void) posix_spawn_file_actions_adddup2(&files, errors, STDERR_FILENO);
-        int r = posix_spawn(ret, SSH_PROGRAM, &files, &attributes, arguments, environment);
-        (void) posix_spawn_file_actions_destroy(&files);
-        (void) posix_spawnattr_destroy(&attributes);
-        return r;
-}
-
 /* Returns the end of a pipe for ssh to write to, or a negative errno. */
 static int errors_open(Ssh *ssh, sd_event *event) {
         int ends[2];
@@ -93,19 +71,21 @@ static int errors_open(Ssh *ssh, sd_event *event) {
 }
 
 static int child_start(Ssh *ssh, sd_event *event, char **arguments, int socket) {
+        /* The daemon's environment may hold secrets. */
+        char path[] = "PATH=/usr/bin:/bin", *environment[] = {path, NULL};
         pid_t pid = 0;
 
         int errors = errors_open(ssh, event);
         if (errors < 0)
                 return errors;
-        int r = -spawn(arguments, socket, errors, &pid);
+        int r = process_start((Process){arguments, environment, .input = socket, .output = socket, .errors = errors}, &pid);
         close(errors);
         if (r < 0)
                 return r;
         r = sd_event_add_child(event, &ssh->child, pid, WEXITED, on_ended, ssh);
         if (r < 0) {
                 (void) kill(pid, SIGKILL);
-                (void) waitpid(pid, NULL, 0);
+                (void) process_wait(pid);
         }
         return r;
 }

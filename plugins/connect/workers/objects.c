@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/common/objects.h"
 #include "plugins/common/safe-defaults.h"
 #include "sdk/roll.h"
 #include "tags.h"
@@ -42,9 +43,7 @@ void workers_tag(const Workers *workers, MrWorkload *workload) {
         const char *image = mr_tree_get_string(spec, "image");
 
         workload->image = image ? image : workers->image;
-        workload->resources = mr_tree_get(spec, "resources");
-        workload->readiness = mr_tree_get(spec, "readinessProbe");
-        workload->liveness = mr_tree_get(spec, "livenessProbe");
+        objects_read_section(workload, spec);
         workload->service = workload->account = workers->group;
         workload->selector = selector_of(workers);
         mr_pairs_set(workers->arena, &workload->selector, POD_NAME_LABEL, workload->node);
@@ -118,8 +117,7 @@ static void add_firewall(const Workers *workers) {
                                .tags = tags_of(workers, NULL)};
 
         peers[0].labels = selector_of(workers);
-        mr_pairs_set(workers->arena, &peers[1].labels, "strimzi.io/kind", "cluster-operator");
-        peers[1].is_anywhere = true;
+        peers[1] = objects_operator_peer(workers->arena);
         accesses[firewall.n_accesses++] =
                 (MrAccess){.port = workers->ports[0].port, .peers = peers, .n_peers = 2};
         if (workers->metrics_rules || workers->has_reporter)

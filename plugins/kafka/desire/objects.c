@@ -9,6 +9,7 @@
 #include "internal/effects.h"
 #include "plugins/common/in-force.h"
 #include "plugins/common/java/classes.h"
+#include "plugins/common/objects.h"
 #include "plugins/kafka/certificates/certificates.h"
 #include "plugins/kafka/config/tiered-change.h"
 #include "plugins/kafka/listeners/logins.h"
@@ -38,13 +39,10 @@ static const MrTree *written_storage(const KafkaCluster *cluster, const KafkaNod
 }
 
 static void tag_volume(const KafkaCluster *cluster, const KafkaNode *node, MrVolume *volume) {
-        volume->tags = kafka_node_tags(cluster, node);
-        volume->tags.template = kafka_template(cluster, node, "persistentVolumeClaim");
-        if (!volume->delete_claim)
-                volume->tags.stays = true;
-        tags_annotate(cluster->arena, &volume->tags, "strimzi.io/delete-claim",
-                      volume->delete_claim ? "true" : "false");
-        volume->storage = written_storage(cluster, node, volume->name);
+        MrTags tags = kafka_node_tags(cluster, node);
+
+        tags.template = kafka_template(cluster, node, "persistentVolumeClaim");
+        objects_tag_volume(cluster->arena, volume, tags, written_storage(cluster, node, volume->name));
 }
 
 static MrPairs pod_labels(const KafkaCluster *cluster, const KafkaNode *node) {
@@ -65,7 +63,8 @@ static void tag_workload(const KafkaCluster *cluster, const KafkaNode *node, MrP
         const MrResource *pool = kafka_node_pool(cluster, node);
         const MrTree *of_pool = pool ? mr_tree_find(pool->tree, "spec.resources", false) : NULL;
 
-        workload->resources = of_pool ? of_pool : mr_tree_get(server, "resources");
+        objects_read_section(workload, server);
+        workload->resources = of_pool ?: workload->resources;
         workload->image = cluster->image;
         workload->service = mr_arena_strf(arena, "%s-kafka-brokers", cluster->resource->name);
         workload->account = kafka_group(cluster);
@@ -81,8 +80,6 @@ static void tag_workload(const KafkaCluster *cluster, const KafkaNode *node, MrP
         workload->tags.template = kafka_template(cluster, node, "podSet");
         workload->container = kafka_template(cluster, node, "kafkaContainer");
         workload->init = kafka_template(cluster, node, "initContainer");
-        workload->readiness = mr_tree_get(server, "readinessProbe");
-        workload->liveness = mr_tree_get(server, "livenessProbe");
         classes_supply(parts, cluster->facts, &workload->settings, server, workload);
         classes_supply_oauth(arena, cluster->facts, server, workload);
         classes_check(parts, cluster->facts, server, workload, false);
@@ -108,13 +105,10 @@ static void tag_certificate(const KafkaCluster *cluster, MrCertificate *certific
 }
 
 static void tag_guard(const KafkaCluster *cluster, MrGuard *guard) {
-        const MrTree *template = kafka_template(cluster, NULL, "podDisruptionBudget");
+        MrTags tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka");
 
-        guard->selector = cluster_selector(cluster->arena, cluster->resource, "kafka");
-        guard->tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka");
-        guard->tags.template = template;
-        guard->max_unavailable =
-                mr_tree_get_int(template, "maxUnavailable", guard->max_unavailable);
+        tags.template = kafka_template(cluster, NULL, "podDisruptionBudget");
+        objects_tag_guard(guard, cluster_selector(cluster->arena, cluster->resource, "kafka"), tags);
 }
 
 static void tag_jmx(const KafkaCluster *cluster, MrSecretPart *secret) {
@@ -215,25 +209,10 @@ static MrAccess internal_access(const KafkaCluster *cluster, int64_t port, bool 
                 return (MrAccess){.port = port};
         peers[n++] =
                 (MrPeer){.labels = cluster_selector(cluster->arena, cluster->resource, "kafka")};
-        peers[n] = (MrPeer){.is_anywhere = true};
-        mr_pairs_set(cluster->arena, &peers[n++].labels, "strimzi.io/kind", "cluster-operator");
+        peers[n++] = objects_operator_peer(cluster->arena);
         for (size_t i = 0; with_helpers && i < MR_ELEMENTS(helpers); i++)
                 peers[n++] = named_peer(cluster, helpers[i]);
         return (MrAccess){.port = port, .peers = peers, .n_peers = n};
-}
-
-/* Auxiliary ports, such as metrics, are open to all. */
-static size_t aside_accesses(const KafkaCluster *cluster, const MrParts *parts, MrAccess *ret) {
-        size_t n = 0;
-
-        for (size_t i = 0; i < mr_parts_size(parts); i++) {
-                const MrPart *part = mr_parts_at(parts, i);
-                if (part->kind == MR_PART_ENDPOINT && part->endpoint.is_aside &&
-                    !part->endpoint.loopback_only &&
-                    mr_streq(part->endpoint.node, cluster->nodes[0].name))
-                        ret[n++] = (MrAccess){.port = part->endpoint.port};
-        }
-        return n;
 }
 
 static MrTags firewall_tags(const KafkaCluster *cluster) {
@@ -266,7 +245,7 @@ static void add_firewall(const KafkaCluster *cluster, MrParts *parts) {
                         .port = ((const Listener *) listeners->items + i)->port,
                         .asked = mr_tree_get(mr_tree_at(written, i), "networkPolicyPeers"),
                 };
-        n += aside_accesses(cluster, parts, accesses + n);
+        n += objects_open_ports(parts, cluster->nodes[0].name, accesses + n);
         mr_parts_add(parts,
                      (MrPart){.kind = MR_PART_FIREWALL,
                               .firewall = {.name = mr_arena_strf(cluster->arena,

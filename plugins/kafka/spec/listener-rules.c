@@ -1,11 +1,11 @@
 /* The required and allowed fields of each listener type. The rules match Strimzi's, so Strimzi
  * accepts any file that passes them. */
 
-#include <arpa/inet.h>
 #include <inttypes.h>
 #include <netinet/in.h>
 #include <string.h>
 
+#include "internal/network.h"
 #include "kafka.h"
 #include "listener-template.h"
 #include "str.h"
@@ -199,19 +199,8 @@ static int check_authentication(const Listener *listener, MrError *err) {
         return 0;
 }
 
-static bool is_network(const char *text) {
-        _cleanup_free_ char *address = mr_strndup(text, strcspn(text, "/"));
-        unsigned char bytes[sizeof(struct in6_addr)];
-        int64_t bits;
-
-        if (!strchr(text, '/') || mr_parse_int(strchr(text, '/') + 1, &bits) < 0)
-                return false;
-        return (inet_pton(AF_INET, address, bytes) == 1 && bits <= 32) ||
-               (inet_pton(AF_INET6, address, bytes) == 1 && bits <= 128);
-}
-
 static int check_network(const char *text, const char *field, MrError *err) {
-        if (is_network(text))
+        if (network_is_cidr(text))
                 return 0;
         return mr_fail(err, MR_INVALID, field,
                        "%s is not a network; write it in CIDR notation, as in 10.0.0.0/8", text);

@@ -52,16 +52,10 @@ static const char *approval_to_repeat(const Transfer *transfer) {
 
 /* The warnings that it would have under millrace. */
 static void copy_warnings(const Desire *usual, MrParts *parts) {
-        size_t n = mr_parts_warnings(usual->parts);
+        DesireWarning warning;
 
-        for (size_t i = 0; i < n + mr_manifests_warnings(usual->wanted); i++) {
-                const char *reason, *message;
-                if (i < n)
-                        mr_parts_warning_at(usual->parts, i, &reason, &message);
-                else
-                        mr_manifests_warning_at(usual->wanted, i - n, &reason, &message);
-                mr_parts_warn(parts, reason, "%s", message);
-        }
+        for (size_t i = 0; desire_warning_at(usual, i, &warning); i++)
+mr_parts_warn(parts, warning.reason, "%s", warning.message);
 }
 
 static void report_stopped(const char *why, bool is_inspected, Desire *out) {

@@ -1,0 +1,20 @@
+#pragma once
+
+/* Networks in CIDR notation, of IPv4 and IPv6. */
+
+#include <arpa/inet.h>
+#include <stdbool.h>
+
+#define NETWORK_TEXT_MAX (INET6_ADDRSTRLEN + sizeof("/128"))
+
+typedef struct Network {
+        int family, bits;
+        unsigned char address[sizeof(struct in6_addr)];
+} Network;
+
+/* An address without a prefix length is a network of its own. `text` and `ret` may be NULL. */
+bool network_parse(const char *text, Network *ret);
+/* Whether the text is a network with a prefix length. */
+bool network_is_cidr(const char *text);
+void network_format(const Network *network, char ret[NETWORK_TEXT_MAX]);
+bool network_contains(const Network *outer, const Network *inner);

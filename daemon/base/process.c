@@ -35,7 +35,8 @@ int process_start(Process process, pid_t *ret) {
         (void) posix_spawnattr_setflags(
                 &attributes,
                 POSIX_SPAWN_SETSIGMASK |
-                        (process.has_own_group ? POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF : 0));
+                        (process.has_own_group ? POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF
+                                               : 0));
         const int r = posix_spawnp(ret, process.arguments[0], &actions, &attributes,
                                    process.arguments, process.environment ?: environ);
         (void) posix_spawn_file_actions_destroy(&actions);
@@ -63,7 +64,8 @@ int process_run(Process process, MrBuf *out) {
         process.errors = process.errors == PROCESS_CAPTURE ? ends[1] : process.errors;
         const int r = process_start(process, &pid);
         (void) close(ends[1]);
-        for (ssize_t n; r >= 0 && (n = TEMP_FAILURE_RETRY(read(ends[0], chunk, sizeof(chunk)))) > 0;)
+        for (ssize_t n;
+             r >= 0 && (n = TEMP_FAILURE_RETRY(read(ends[0], chunk, sizeof(chunk)))) > 0;)
                 if (out && out->size < CAPTURED_MAX)
                         mr_buf_append(out, chunk, (size_t) n);
         (void) close(ends[0]);

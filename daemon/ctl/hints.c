@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "ctl/kafka/kafka.h"
+#include "ctl/verbs/kafka/kafka.h"
 #include "ctl/verbs/list.h"
 #include "io/command-name.h"
 #include "sdk/spelling.h"

@@ -34,14 +34,4 @@ ctl_sources += custom_target('reasons.c', input: ['reasons.awk', 'reasons.txt'],
 ctl_sources += custom_target('client-errors.c', input: ['reasons.awk', 'client-errors.txt'], output: 'client-errors.c', capture: true,
   command: ['awk', '-v', 'array=ctl_client_errors', '-f', '@INPUT0@', '@INPUT1@'])
 
-subdir('adopt')
-subdir('backup')
-subdir('before')
-subdir('check')
-subdir('client')
-subdir('explain')
-subdir('host')
-subdir('kafka')
-subdir('recover')
-subdir('relocate')
 subdir('verbs')

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "ctl/ctl-api.h"
-#include "ctl/host/hosts.h"
 #include "ctl/table.h"
+#include "ctl/verbs/host/hosts.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 

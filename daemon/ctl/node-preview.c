@@ -2,10 +2,10 @@
 
 #include <string.h>
 
-#include "ctl/adopt/adopt.h"
 #include "ctl/ctl-api.h"
 #include "ctl/nodes.h"
 #include "ctl/only-copies.h"
+#include "ctl/verbs/adopt/adopt.h"
 #include "kafka/trees.h"
 #include "sdk/owner.h"
 #include "sdk/quantity.h"

@@ -3,7 +3,7 @@
 #include <signal.h>
 #include <string.h>
 
-#include "ctl/kafka/kafka.h"
+#include "ctl/verbs/kafka/kafka.h"
 #include "kafka/view/layout.h"
 
 /* A node's name ends with its id. */

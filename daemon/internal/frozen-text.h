@@ -18,7 +18,7 @@
 /* Ends the stored reason of a restart of a whole cluster or pool. model/request-record.h */
 #define FROZEN_RESTART_OF_ALL " (rolling restart)"
 
-/* The stored reason of a hold by `millctl recover-quorum`. ctl/recover/verb.c */
+/* The stored reason of a hold by `millctl recover-quorum`. ctl/verbs/recover/verb.c */
 #define FROZEN_RECOVERY_HOLD "millctl recover has not finished"
 
 /* In a platform's `pending`, if only the user can install what is missing. ctl/obstacles.c */

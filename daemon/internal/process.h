@@ -22,6 +22,6 @@ typedef struct Process {
 int process_start(Process process, pid_t *ret) _must_check_;
 /* Returns the exit code, -ECANCELED if a signal has ended the child, or another -errno. */
 int process_wait(pid_t pid);
-/* Starts the program, and returns what process_wait() does. `out` gets about the first 8 MiB of what
- * is captured, and may be NULL. */
+/* Starts the program, and returns what process_wait() does. `out` gets about the first 8 MiB of
+ * what is captured, and may be NULL. */
 int process_run(Process process, MrBuf *out) _must_check_;

@@ -21,8 +21,9 @@ typedef struct BackupFile {
 typedef struct Backup {
         BackupFile *items;
         size_t n;
-        int64_t created;  /* seconds since the epoch */
-        const char *mark; /* borrowed, for the header; see ctl/backup/rotation.h. May be NULL */
+        int64_t created; /* seconds since the epoch */
+        const char
+                *mark; /* borrowed, for the header; see ctl/verbs/backup/rotation.h. May be NULL */
 } Backup;
 
 void backup_done(Backup *backup); /* wipes */

@@ -41,7 +41,7 @@ bool stop_is_asked(const MrResource *resource) {
                mr_streq(mr_below(value, resource->ns), resource->name);
 }
 
-size_t mr_stop_stage(const MrFacts *facts, const MrResource *resource) {
+size_t mr_stop_stage(const MrResource *resource) {
         const MrTree *status = mr_resource_status(resource);
 
         if (!stop_is_asked(resource) || !stop_has_begun(status))

@@ -245,7 +245,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
                 .arena = mr_manifests_arena(desire->wanted),
         };
 
-        stop_recall(&document->resource, facts, desire->parts);
+        stop_recall(&document->resource, desire->parts);
         int r = ask_operands(input, desire, err);
         if (r >= 0) {
                 withhold_ca_keys(desire->parts, facts);

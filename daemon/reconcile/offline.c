@@ -59,7 +59,7 @@ static void add_notes(const Document *document, const Desire *desire, MrTree *wa
         DesireWarning warning;
 
         for (size_t i = 0; warnings && desire_warning_at(desire, i, &warning); i++)
-add_note(document, warning.reason, warning.message, warnings);
+                add_note(document, warning.reason, warning.message, warnings);
 }
 
 typedef struct Careless {

@@ -32,7 +32,7 @@ const char *mr_parts_restart_reason(const MrParts *parts, const char *node);
 
 /* The core stops a whole cluster on request, if the status of its kind has the field stopPhase.
  * This is 0 while it stops, 1 while it is stopped, and otherwise MR_STAGE_END of work.h. */
-size_t mr_stop_stage(const MrFacts *facts, const MrResource *resource);
+size_t mr_stop_stage(const MrResource *resource);
 /* The resource raises no alerts while the one with this key is stopped. The key is borrowed. */
 void mr_parts_rely_on(MrParts *parts, const char *key);
 /* A platform with MR_FINAL_STOP gets those stops with a manifest of this kind. They should begin

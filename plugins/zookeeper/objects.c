@@ -68,7 +68,9 @@ static void tag_workload(const Ensemble *ensemble, MrWorkload *workload) {
 
 static void tag_part(const Ensemble *ensemble, MrPart *part) {
         if (part->kind == MR_PART_VOLUME && is_member(ensemble, part->volume.node))
-                objects_tag_volume(ensemble->arena, &part->volume, tags_of(ensemble, "persistentVolumeClaim"), mr_tree_find(ensemble->resource->tree, "spec.zookeeper.storage", false));
+                objects_tag_volume(
+                        ensemble->arena, &part->volume, tags_of(ensemble, "persistentVolumeClaim"),
+                        mr_tree_find(ensemble->resource->tree, "spec.zookeeper.storage", false));
         else if (part->kind == MR_PART_WORKLOAD && is_member(ensemble, part->workload.node))
                 tag_workload(ensemble, &part->workload);
         else if (part->kind == MR_PART_CERTIFICATE && is_member(ensemble, part->certificate.name))
@@ -77,7 +79,8 @@ static void tag_part(const Ensemble *ensemble, MrPart *part) {
                  mr_streq(part->secret.name, name_of(ensemble, "-jmx")))
                 part->secret.tags = tags_of(ensemble, "jmxSecret");
         else if (part->kind == MR_PART_GUARD && mr_streq(part->guard.group, name_of(ensemble, "")))
-                objects_tag_guard(&part->guard, selector_of(ensemble), tags_of(ensemble, "podDisruptionBudget"));
+                objects_tag_guard(&part->guard, selector_of(ensemble),
+                                  tags_of(ensemble, "podDisruptionBudget"));
 }
 
 /* --- services, account and firewall */

@@ -16,53 +16,15 @@ import { longWork } from "../../packaging/cockpit/views/procedures.js";
 
 const metadata = { name: "a", labels: { "strimzi.io/cluster": "k" } };
 const nodes = ["k-a-0", "k-a-1", "k-a-b-2", "a-kafka-0"].map(name => ({ name }));
-const losses = (kind, spec, after, steps = []) => lossesOf({ kind, metadata, spec }, after, [{ steps }], nodes);
 
-test("the daemon's losses count, and the page adds only other kinds", () => {
-  const told = (reason, kind, spec, after) =>
-    lossesOf({ kind, metadata, spec }, after, [{ steps: [], losses: [{ reason, message: "told" }] }], nodes);
-  const shorter = { config: { "retention.ms": 1 } };
-  assert.deepEqual(told("Messages", "KafkaTopic", { partitions: 3 }, { partitions: 4 }), ["told"]);
-  assert.deepEqual(told("Messages", "KafkaTopic", {}, shorter), ["told"]);
-  assert.deepEqual(told("Copies", "KafkaTopic", { replicas: 3 }, { replicas: 2 }), ["told"]);
-  assert.match(told("Copies", "KafkaTopic", {}, shorter).join(), /^told,Old messages/);
-  assert.match(told("Copies", "KafkaNodePool", { storage: {} }, { storage: { deleteClaim: true } }).join(), /^told,The disk/);
+test("the losses are those of all plans", () => {
+  assert.deepEqual(lossesOf([{ losses: [{ message: "a" }] }, {}, { losses: [{ message: "b" }] }]), ["a", "b"]);
 });
 
 test("a preview shows each loss, risk and warning once, the worst first", () => {
   const said = (...numbers) => numbers.map(n => ({ message: `#${n}` }));
   const shown = previewOf({ resource: "a", summary: [], losses: said(1), risks: said(2, 3), warnings: said(4, 3) });
   assert.deepEqual(JSON.stringify(shown).match(/#\d/g), ["#1", "#2", "#3", "#4"]);
-});
-
-test("a retention that may be shorter is a loss", () => {
-  const cases = [[10, 9, 1], [9, "10", 0], [-1, 9, 1], [undefined, 9, 1], [9, undefined, 1], [undefined, -1, 0], [9, "9", 0]];
-  for (const [from, to, expected] of cases) {
-    const topic = value => ({ config: { "retention.ms": value } });
-    const cluster = value => ({ kafka: { config: { "log.retention.hours": value } } });
-    assert.equal(losses("KafkaTopic", topic(from), topic(to)).length, expected, `${from} to ${to}`);
-    assert.equal(losses("Kafka", cluster(from), cluster(to)).length, expected, `${from} to ${to}`);
-  }
-});
-
-test("a new cleanup policy or fewer replicas of a topic is a loss", () => {
-  assert.match(losses("KafkaTopic", { topicName: "A" }, { config: { "cleanup.policy": "compact" } })[0], /the topic A/);
-  assert.equal(losses("KafkaTopic", { replicas: 3 }, { replicas: 2 }).length, 1);
-  assert.deepEqual(losses("KafkaTopic", { replicas: 3 }, { replicas: 3, partitions: 9 }), []);
-});
-
-test("fewer nodes are a loss unless their storage is kept", () => {
-  const shrink = storage => losses("KafkaNodePool", { replicas: 2, storage }, { replicas: 1, storage });
-  assert.deepEqual(shrink({ type: "persistent-claim" }), []);
-  assert.deepEqual(shrink({ deleteClaim: true }), ["The disk of 1 of the nodes k-a-0, k-a-1"]);
-  assert.equal(shrink({ type: "ephemeral" }).length, 1);
-});
-
-test("a disk that leaves the spec or that a step removes is a loss", () => {
-  const spec = (...ids) => ({ kafka: { storage: { volumes: ids.map(id => ({ id, deleteClaim: true })) } } });
-  const steps = ["volume data-0", "file x"].map(subject => ({ verb: "remove", subject }));
-  assert.deepEqual(losses("Kafka", spec(0, 1), spec(0)), ["Disk 1 of a-kafka-0"]);
-  assert.deepEqual(losses("Kafka", spec(0), spec(0, 1), steps), ["The volume data-0"]);
 });
 
 test("a cluster shows the daemon's verdict, whatever its conditions and nodes say", () => {

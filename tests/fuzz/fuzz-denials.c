@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "ctl/kafka/denials.h"
+#include "ctl/verbs/kafka/denials.h"
 #include "sdk/alloc.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

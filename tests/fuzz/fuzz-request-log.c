@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "ctl/kafka/request-log.h"
+#include "ctl/verbs/kafka/request-log.h"
 #include "sdk/alloc.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -4,7 +4,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "ctl/host/login.h"
+#include "ctl/verbs/host/login.h"
 #include "rhel-baremetal/transport/ssh-text.c"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

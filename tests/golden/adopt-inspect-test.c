@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "adoption-case.h"
-#include "ctl/adopt/adopt.h"
+#include "ctl/verbs/adopt/adopt.h"
 #include "recorded.h"
 
 static void assert_is_valid(const MrBuf *text) {

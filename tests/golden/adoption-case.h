@@ -3,7 +3,7 @@
 /* A case in fuzz/corpus/adoption has `hosts`, `live` and `managed` of TranslateArgs. A file may be
  * given as its text, or as a list of pieces. */
 
-#include "ctl/adopt/translate/translate.h"
+#include "ctl/verbs/adopt/translate/translate.h"
 #include "kafka/trees.h"
 
 static inline void adoption_case_encode(MrTree *files) {

@@ -8,6 +8,7 @@
 #include "ctl/verbs/deletions.h"
 #include "ctl/verbs/list.h"
 #include "model/approvals.h"
+#include "sdk/str.h"
 
 static int post(Ctl *ctl, const char *plural, const MrTree *body, ApiReply *ret, MrError *err) {
         _cleanup_free_ char *target = api_own_target(api_namespace(ctl), plural, NULL, NULL);

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "ctl/ctl-api.h"
-#include "ctl/host/hosts.h"
 #include "ctl/relay.h"
 #include "ctl/verbs/bundle.h"
+#include "ctl/verbs/host/hosts.h"
 #include "internal/certificates.h"
 #include "kafka/trees.h"
 #include "model/secret-text.h"

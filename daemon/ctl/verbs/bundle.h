@@ -1,7 +1,7 @@
 #pragma once
 
-#include "ctl/backup/backup.h"
 #include "ctl/ctl.h"
+#include "ctl/verbs/backup/backup.h"
 #include "reconcile/report/mask.h"
 
 /* Learns the secret values of all resources. Warns and returns NULL if it may not read them. */

@@ -4,6 +4,7 @@
 #include "ctl/verbs/deletions.h"
 
 #include "ctl/ctl-api.h"
+#include "ctl/follower.h"
 #include "internal/tenants.h"
 #include "model/annotations.h"
 

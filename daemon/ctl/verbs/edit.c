@@ -5,11 +5,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "internal/process.h"
 #include "base/file.h"
 #include "ctl/ctl-api.h"
 #include "ctl/losses.h"
 #include "ctl/names.h"
+#include "internal/process.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 

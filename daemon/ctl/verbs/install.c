@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "ctl/host/hosts.h"
+#include "ctl/verbs/host/hosts.h"
 #include "host/common/cache.h"
 #include "model/host-states.h"
 #include "sdk/alloc.h"

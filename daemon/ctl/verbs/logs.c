@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include "ctl/ctl-api.h"
-#include "ctl/host/hosts.h"
 #include "ctl/nodes.h"
+#include "ctl/verbs/host/hosts.h"
 #include "internal/names.h"
 #include "model/platform-name.h"
 #include "sdk/alloc.h"

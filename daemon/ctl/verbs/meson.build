@@ -38,3 +38,14 @@ ctl_sources += files(
   'version.c',
   'wait.c',
 )
+
+subdir('adopt')
+subdir('backup')
+subdir('before')
+subdir('check')
+subdir('client')
+subdir('explain')
+subdir('host')
+subdir('kafka')
+subdir('recover')
+subdir('relocate')

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "config/config.h"
-#include "ctl/before/before.h"
 #include "ctl/ctl-api.h"
 #include "ctl/fresh.h"
 #include "ctl/names.h"
 #include "ctl/previews.h"
+#include "ctl/verbs/before/before.h"
 #include "environment.h"
 #include "reconcile/offline.h"
 #include "reconcile/report/summary.h"

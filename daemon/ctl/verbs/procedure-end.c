@@ -1,7 +1,7 @@
 /* What `millctl procedure` tidies and says once the work has arrived. */
 
-#include "ctl/adopt/adopt.h"
 #include "ctl/procedures.h"
+#include "ctl/verbs/adopt/adopt.h"
 #include "ctl/verbs/migrate.h"
 #include "ctl/verbs/procedure.h"
 #include "sdk/adoption.h"

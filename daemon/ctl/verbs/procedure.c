@@ -3,10 +3,10 @@
 
 #include "ctl/verbs/procedure.h"
 
-#include "ctl/adopt/adopt.h"
 #include "ctl/fresh.h"
 #include "ctl/names.h"
 #include "ctl/procedures.h"
+#include "ctl/verbs/adopt/adopt.h"
 #include "ctl/verbs/approvals.h"
 #include "ctl/verbs/migrate.h"
 #include "model/kubectl-options.h"

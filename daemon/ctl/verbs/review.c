@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "ctl/backup/restore.h"
 #include "ctl/ctl-api.h"
 #include "ctl/names.h"
+#include "ctl/verbs/backup/restore.h"
 #include "reconcile/report/summary.h"
 #include "reconcile/report/worst.h"
 #include "sdk/alloc.h"

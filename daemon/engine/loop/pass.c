@@ -13,6 +13,7 @@
 #include "engine/plan/guards.h"
 #include "engine/secrets/hand-over.h"
 #include "internal/effects.h"
+#include "internal/tenant-notes.h"
 #include "internal/tenants.h"
 #include "private.h"
 #include "reconcile/readiness.h"

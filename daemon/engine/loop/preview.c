@@ -60,8 +60,8 @@ static MrTree *warnings_of(Engine *engine, const Document *document, const Desir
 
         add_ignored(engine, document, list);
         for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
-add_warning(list, warning.reason, warning.message);
-return list;
+                add_warning(list, warning.reason, warning.message);
+        return list;
 }
 
 static Tracked *find_known(const Engine *engine, const MrResource *resource) {

@@ -142,10 +142,11 @@ static void add_placement(MrTree *tree, const Desire *desire, const MrFacts *fac
 static void note_blocking(Probing *state, const Desire *desire) {
         DesireWarning warning;
 
-mr_tree_free(state->blocking);
-state->blocking = mr_tree_new_map();
+        mr_tree_free(state->blocking);
+        state->blocking = mr_tree_new_map();
         for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
-if (warning.blocks) mr_tree_set_bool(state->blocking, warning.reason, true);
+                if (warning.blocks)
+                        mr_tree_set_bool(state->blocking, warning.reason, true);
 }
 
 const MrTree *monitor_blocking(const Tracked *tracked) {

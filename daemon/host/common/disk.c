@@ -10,9 +10,9 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "internal/process.h"
 #include "base/file.h"
 #include "files.h"
+#include "internal/process.h"
 #include "node.h"
 #include "sdk/str.h"
 
@@ -64,7 +64,8 @@ int disk_run(const char *const arguments[], MrBuf *out) {
 
         for (size_t i = 0; i < ARGUMENTS_MAX && arguments[i]; i++)
                 copied[i] = mr_strdup(arguments[i]);
-        int r = process_run((Process){copied, .output = PROCESS_CAPTURE, .errors = PROCESS_CAPTURE}, out);
+        int r = process_run((Process){copied, .output = PROCESS_CAPTURE, .errors = PROCESS_CAPTURE},
+                            out);
         for (size_t i = 0; copied[i]; i++)
                 free(copied[i]);
         return r;

@@ -11,10 +11,10 @@
 #include <systemd/sd-event.h>
 #include <unistd.h>
 
-#include "internal/process.h"
 #include "base/clock.h"
 #include "base/file.h"
 #include "host/common/peers.h"
+#include "internal/process.h"
 #include "sdk/alloc.h"
 
 #define RULES "/run/millrace-peers/rules"
@@ -45,9 +45,9 @@ static int load(MrError *err) {
         if (child == 0)
                 load_child();
         return process_wait(child) == 0 ? 0
-                           : mr_fail(err, MR_TRANSIENT, NULL,
-                                     "the packet filter refused the rules of " RULES
-                                     "; the lines above say why");
+                                        : mr_fail(err, MR_TRANSIENT, NULL,
+                                                  "the packet filter refused the rules of " RULES
+                                                  "; the lines above say why");
 }
 
 /* Returns how many ports are closed. */

@@ -42,7 +42,10 @@ static void add_warnings(const Desire *desire, MrTree *report) {
         DesireWarning warning;
 
         for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
-if (warning.ends != MR_ENDS_BY_ITSELF && !mr_tree_element(mr_tree_get(report, "approvals"), "reason", warning.reason)) before_add(report, warning.blocks ? "waits" : "warnings", warning.reason, "%s", warning.message);
+                if (warning.ends != MR_ENDS_BY_ITSELF &&
+                    !mr_tree_element(mr_tree_get(report, "approvals"), "reason", warning.reason))
+                        before_add(report, warning.blocks ? "waits" : "warnings", warning.reason,
+                                   "%s", warning.message);
 }
 
 MrTree *findings_faults(const Pass *pass) {

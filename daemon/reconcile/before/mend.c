@@ -49,7 +49,7 @@ static bool take_as_old(const MrTree *tree, void *userdata) {
         const Registry *registry = mending->world->args->registry;
         _cleanup_(document_freep) Document *document = NULL;
         Item *item = mending->item;
-        const Document *last = item->old;
+        Document *last = item->old;
 
         if (!keeps_correction(mending, tree) ||
             document_read(registry, mr_tree_copy(tree), item->next->source, &document, NULL) < 0 ||
@@ -109,7 +109,7 @@ bool mend_cluster(World *world, Item *cluster) {
         if (!error || !is_part_of(cluster, cluster) || mr_tree_get(world->partial, cluster->key) ||
             mend_may_have_run(cluster->old->tree, cluster->flaw))
                 return false;
-        _cleanup_free_ const Document **olds = mr_new(const Document *, world->n);
+        _cleanup_free_ Document **olds = mr_new(Document *, world->n);
         for (size_t i = 0; i < world->n; i++) {
                 olds[i] = world->items[i].old;
                 if (is_part_of(&world->items[i], cluster))

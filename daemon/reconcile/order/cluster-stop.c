@@ -333,7 +333,7 @@ static bool offers_stop(const MrKind *kind) {
         return kind->status && mr_field_find(kind->status, STOP_KEY);
 }
 
-void stop_recall(const MrResource *resource, const MrFacts *facts, MrParts *parts) {
+void stop_recall(const MrResource *resource, MrParts *parts) {
         if (stop_is_asked(resource) && offers_stop(resource->kind))
                 stop_of_parts(parts)->phase = stop_phase_of(mr_resource_status(resource));
 }

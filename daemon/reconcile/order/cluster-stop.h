@@ -6,7 +6,7 @@
 #include "reconcile/desire.h"
 
 /* The operands and the platform come before the decision, so they get the last phase's effects. */
-void stop_recall(const MrResource *resource, const MrFacts *facts, MrParts *parts);
+void stop_recall(const MrResource *resource, MrParts *parts);
 /* Decides the phase, once all other long work is declared. */
 void stop_decide(const MrResource *resource, const MrFacts *facts, Desire *desire);
 

@@ -176,9 +176,12 @@ static void find_deletion(const WorstInput *input, const Step *step, MrTree *rep
 static void find_risks(const WorstInput *input, MrTree *report) {
         DesireWarning warning;
 
-/* The user of a single host knows that the nodes share it. */
+        /* The user of a single host knows that the nodes share it. */
         for (size_t i = 0; desire_warning_at(input->desire, i, &warning); i++)
-if (mr_streq(warning.reason, MR_SHARED_HOST) ? mr_tree_size(mr_environment(input->facts)->machines) > 1 : rank_of(warning.reason) < MR_ELEMENTS(ranking)) add(report, RISKS, warning.reason, warning.message);
+                if (mr_streq(warning.reason, MR_SHARED_HOST)
+                            ? mr_tree_size(mr_environment(input->facts)->machines) > 1
+                            : rank_of(warning.reason) < MR_ELEMENTS(ranking))
+                        add(report, RISKS, warning.reason, warning.message);
 }
 
 void worst_find(const WorstInput *input, MrTree *report) {

@@ -131,7 +131,7 @@ static void add_desire_warnings(Conditions *list, const Desire *desire) {
         DesireWarning warning;
 
         for (size_t i = 0; desire_warning_at(desire, i, &warning); i++)
-add_warning(list, warning.reason, warning.message);
+                add_warning(list, warning.reason, warning.message);
 }
 
 /* A pause hides other new warnings, but not that the key of a CA was copied. */

@@ -9,7 +9,7 @@
 #include "sdk/stored.h"
 #include "sdk/str.h"
 
-bool relocation_precedes_deletion(const MrResource *resource, const MrFacts *facts) {
+bool relocation_precedes_deletion(const MrResource *resource) {
         return resource->is_deleted && !resource->kind->about_kind &&
                mr_tree_get_bool(mr_tree_get(mr_resource_status(resource), MR_RELOCATION_KEY),
                                 MR_KEEPS_NODES_KEY, false);

@@ -5,6 +5,6 @@
 #include "reconcile/plan.h"
 
 /* Whether a deleted resource still counts as one that exists. */
-bool relocation_precedes_deletion(const MrResource *resource, const MrFacts *facts);
+bool relocation_precedes_deletion(const MrResource *resource);
 /* Holds the steps that this daemon must not take. */
 void relocation_hold(const PlanInput *input, Plan *plan);

@@ -4,7 +4,7 @@ import { call, pluralOf, retryOn } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { local, set } from "../lib/live.js";
 import { yaml } from "../lib/yaml.js";
-import { statedLosses } from "../model/losses.js";
+import { lossesOf } from "../model/losses.js";
 import { ask } from "../widgets/dialog.js";
 import { choicesOf, form } from "../widgets/form.js";
 import { button, card, note, notice } from "../widgets/parts.js";
@@ -60,7 +60,7 @@ const create = (attempt, check, close) => carryOut(attempt, async () => {
 
 /** A new resource may take over data that exists. @type {(plans: Preview[], act: () => Promise<void>) => unknown} */
 function confirm(plans, act) {
-  const losses = statedLosses(plans);
+  const losses = lossesOf(plans);
   if (losses.length === 0) return act();
   const name = plans[0].resource.replace(/.*\//, "");
   const text = "millrace begins with the plan at once.";

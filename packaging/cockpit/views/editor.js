@@ -6,7 +6,7 @@ import { local, pollPath, set } from "../lib/live.js";
 import { linkTo } from "../lib/route.js";
 import { apply, change, discard, editOf, isOutdated, plan } from "../model/edits.js";
 import { lossesOf } from "../model/losses.js";
-import { description, members } from "../model/sources.js";
+import { members } from "../model/sources.js";
 import { ask } from "../widgets/dialog.js";
 import { button, card, chooser, loaded, note, notice } from "../widgets/parts.js";
 import { planLines } from "./plan.js";
@@ -56,12 +56,12 @@ export const previewOf = ({ resource, summary, losses = [], risks = [], warnings
 function outcome(cluster, edit) {
   if (edit?.error) return notice("bad", "There is no plan for this text", edit.error);
   if (!edit?.planned) return note(edit?.isBusy ? "Planning…" : "Edit the spec and choose Show plan. That changes nothing yet.");
-  const { spec, plans } = edit.planned;
-  return loaded(description(cluster), ({ nodes }) => [
+  const { plans } = edit.planned;
+  return [
     plans.length > 0 ? plans.map(previewOf) : note("No cluster is affected."),
     plans.every(one => !one.error) && h("p", {},
-      button("Apply", () => confirm(cluster, edit, lossesOf(edit.base.resource, spec, plans, nodes)), { class: "primary" })),
-  ]);
+      button("Apply", () => confirm(cluster, edit, lossesOf(plans)), { class: "primary" })),
+  ];
 }
 
 /** @type {(draft: Draft, edit?: Edit) => Content} */

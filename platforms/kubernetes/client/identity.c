@@ -8,8 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "internal/process.h"
 #include "alloc.h"
+#include "internal/process.h"
 #include "pace.h"
 #include "str.h"
 #include "timer.h"
@@ -201,7 +201,10 @@ static char **environment_of(const KubeExec *exec) {
 static int spawn(const KubeExec *exec, int output, pid_t *ret) {
         _cleanup_free_ char **environment = environment_of(exec);
 
-        return process_start((Process){exec->arguments, environment, .input = PROCESS_DISCARD, .output = output, .errors = PROCESS_DISCARD, .has_own_group = true}, ret);
+        return process_start((Process){exec->arguments, environment, .input = PROCESS_DISCARD,
+                                       .output = output, .errors = PROCESS_DISCARD,
+                                       .has_own_group = true},
+                             ret);
 }
 
 static int follow(Identity *identity, int *take_fd) {

@@ -78,7 +78,9 @@ static int child_start(Ssh *ssh, sd_event *event, char **arguments, int socket) 
         int errors = errors_open(ssh, event);
         if (errors < 0)
                 return errors;
-        int r = process_start((Process){arguments, environment, .input = socket, .output = socket, .errors = errors}, &pid);
+        int r = process_start((Process){arguments, environment, .input = socket, .output = socket,
+                                        .errors = errors},
+                              &pid);
         close(errors);
         if (r < 0)
                 return r;

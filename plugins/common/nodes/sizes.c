@@ -26,7 +26,7 @@ int storage_admit_limit(const MrResource *resource, MrError *err) {
                        "\"%.40s\" is not a size of a volume; write one such as 500Gi or 2Ti", text);
 }
 
-static int64_t recorded_size(const MrResource *cluster, const MrFacts *facts, const char *claim) {
+static int64_t recorded_size(const MrResource *cluster, const char *claim) {
         return mr_tree_get_int(mr_tree_get(mr_resource_status(cluster), SPECIFIED_SIZES_KEY), claim,
                                -1);
 }
@@ -35,7 +35,7 @@ static int64_t recorded_size(const MrResource *cluster, const MrFacts *facts, co
 bool storage_is_enlarged(const MrResource *cluster, const MrResource *pool, const MrFacts *facts,
                          const char *claim, uint64_t size) {
         const MrClaimFact fact = mr_claim_fact(facts, claim);
-        const int64_t recorded = recorded_size(cluster, facts, claim);
+        const int64_t recorded = recorded_size(cluster, claim);
 
         if (!mr_environment(facts)->has_services || fact.is_blank ||
             (uint64_t) mr_number_or(fact.size, 0) <= size)
@@ -58,7 +58,7 @@ static void keep_size(const MrResource *cluster, const MrFacts *facts, MrVolume 
         if (storage_is_enlarged(cluster, pool, facts, volume->claim, size))
                 volume->size = (uint64_t) fact.size.value;
         else if (size < (uint64_t) fact.size.value && !fact.is_blank) {
-                const int64_t recorded = recorded_size(cluster, facts, volume->claim);
+                const int64_t recorded = recorded_size(cluster, volume->claim);
                 size = (uint64_t) (recorded >= 0 ? recorded : fact.size.value);
         }
         mr_tree_set_int(mr_tree_need_map(status, SPECIFIED_SIZES_KEY), volume->claim,

@@ -42,7 +42,8 @@ static void tag_volume(const KafkaCluster *cluster, const KafkaNode *node, MrVol
         MrTags tags = kafka_node_tags(cluster, node);
 
         tags.template = kafka_template(cluster, node, "persistentVolumeClaim");
-        objects_tag_volume(cluster->arena, volume, tags, written_storage(cluster, node, volume->name));
+        objects_tag_volume(cluster->arena, volume, tags,
+                           written_storage(cluster, node, volume->name));
 }
 
 static MrPairs pod_labels(const KafkaCluster *cluster, const KafkaNode *node) {
@@ -108,7 +109,8 @@ static void tag_guard(const KafkaCluster *cluster, MrGuard *guard) {
         MrTags tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka");
 
         tags.template = kafka_template(cluster, NULL, "podDisruptionBudget");
-        objects_tag_guard(guard, cluster_selector(cluster->arena, cluster->resource, "kafka"), tags);
+        objects_tag_guard(guard, cluster_selector(cluster->arena, cluster->resource, "kafka"),
+                          tags);
 }
 
 static void tag_jmx(const KafkaCluster *cluster, MrSecretPart *secret) {

@@ -27,7 +27,7 @@ typedef struct KafkaWork {
 
 /* The core begins it, because it also waits for the core's work, and covers ZooKeeper's nodes. */
 static size_t stop_stage(const KafkaCluster *cluster) {
-        return mr_stop_stage(cluster->facts, cluster->resource);
+        return mr_stop_stage(cluster->resource);
 }
 
 static size_t migration_stage(const KafkaCluster *cluster) {

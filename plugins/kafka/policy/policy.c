@@ -125,8 +125,7 @@ KafkaPolicy policy_of(const MrResource *kafka, const MrTree *standalone, MrArena
         };
 }
 
-/* In a review, the resource is a file and has no status. */
-static void add_chosen(KafkaPolicy *policy, const MrFacts *facts, MrArena *arena) {
+static void add_chosen(KafkaPolicy *policy, MrArena *arena) {
         const MrTree *status = mr_resource_status(policy->kafka);
         const MrPairs chosen = mr_pairs_of(arena, mr_tree_get(status, KAFKA_CHOSEN_KEY));
 
@@ -145,7 +144,7 @@ int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *
                                                          : NULL,
                          standalone, arena);
         if (ret->kafka)
-                add_chosen(ret, facts, mr_parts_arena(out->parts));
+                add_chosen(ret, mr_parts_arena(out->parts));
         ret->cluster = name;
         ret->team = team_of(ret->kafka, tenant->ns);
         ret->unnamed = mr_facts_remembered(facts, MR_UNNAMED_FACT);

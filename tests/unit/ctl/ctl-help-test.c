@@ -11,8 +11,8 @@
 
 #include "ctl-fixture.h"
 #include "ctl/hints.h"
-#include "ctl/host/hosts.h"
-#include "ctl/kafka/kafka.h"
+#include "ctl/verbs/host/hosts.h"
+#include "ctl/verbs/kafka/kafka.h"
 #include "io/command-name.h"
 
 #define EXAMPLE "\n  millctl "

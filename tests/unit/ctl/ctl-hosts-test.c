@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "ctl-fixture.h"
-#include "ctl/host/hosts.h"
+#include "ctl/verbs/host/hosts.h"
 #include "sdk/alloc.h"
 
 #define ID_2 "22222222222222222222222222222222"

@@ -11,7 +11,7 @@
 
 #include "base/file.h"
 #include "ctl-fixture.h"
-#include "ctl/backup/backup.h"
+#include "ctl/verbs/backup/backup.h"
 
 static void explain_reads_the_tables(void **state) {
         CtlFixture *fixture = *state;

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "ctl/kafka/denials.h"
+#include "ctl/verbs/kafka/denials.h"
 #include "sdk/alloc.h"
 #include "sdk/part.h"
 #include "sdk/str.h"

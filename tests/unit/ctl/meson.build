@@ -3,9 +3,9 @@ test_support_sources += files(
 )
 
 unit_tests += [
-  'ctl/backup/backup',
-  'ctl/backup/rotation',
-  'ctl/check/check',
+  'ctl/verbs/backup/backup',
+  'ctl/verbs/backup/rotation',
+  'ctl/verbs/check/check',
   'ctl/ctl',
   'ctl/ctl-adopt',
   'ctl/ctl-cluster',
@@ -20,8 +20,8 @@ unit_tests += [
   'ctl/ctl-resources',
   'ctl/options',
   'ctl/own-topics',
-  'ctl/recover/pod',
-  'ctl/recover/recover',
+  'ctl/verbs/recover/pod',
+  'ctl/verbs/recover/recover',
   'ctl/request-log',
   'ctl/table',
 ]

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "ctl/kafka/own-topics.h"
+#include "ctl/verbs/kafka/own-topics.h"
 
 static void only_harmless_changes_pass(void **state _unused_) {
         static const struct {

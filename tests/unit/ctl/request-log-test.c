@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "ctl/kafka/request-log.h"
+#include "ctl/verbs/kafka/request-log.h"
 #include "sdk/alloc.h"
 
 #define OLD ",\"requestApiVersionDeprecated\":true"

@@ -55,7 +55,7 @@ static void copy_warnings(const Desire *usual, MrParts *parts) {
         DesireWarning warning;
 
         for (size_t i = 0; desire_warning_at(usual, i, &warning); i++)
-mr_parts_warn(parts, warning.reason, "%s", warning.message);
+                mr_parts_warn(parts, warning.reason, "%s", warning.message);
 }
 
 static void report_stopped(const char *why, bool is_inspected, Desire *out) {

@@ -11,7 +11,7 @@
 #include "alloc.h"
 #include "crypto/fips.h"
 #include "crypto/seal.h"
-#include "ctl/backup/backup.h"
+#include "ctl/verbs/backup/backup.h"
 #include "io/filter.h"
 #include "str.h"
 #include "unit/skip.h"
@@ -194,5 +194,5 @@ int main(void) {
                 cmocka_unit_test(a_filter_says_what_went_wrong),
         };
 
-        return cmocka_run_group_tests_name("ctl/backup", tests, NULL, NULL);
+        return cmocka_run_group_tests_name("ctl/verbs/backup", tests, NULL, NULL);
 }

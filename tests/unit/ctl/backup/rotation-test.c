@@ -11,7 +11,7 @@
 
 #include "alloc.h"
 #include "base/file.h"
-#include "ctl/backup/rotation.h"
+#include "ctl/verbs/backup/rotation.h"
 #include "str.h"
 #include "unit/ctl/ctl-fixture.h"
 

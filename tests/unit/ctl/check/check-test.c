@@ -16,7 +16,7 @@
 #include "crypto/certificate.h"
 #include "crypto/key.h"
 #include "crypto/secret.h"
-#include "ctl/check/check.h"
+#include "ctl/verbs/check/check.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "unit/skip.h"

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "ctl/recover/pod.h"
+#include "ctl/verbs/recover/pod.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 

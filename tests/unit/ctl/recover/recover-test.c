@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "ctl/recover/recover.h"
+#include "ctl/verbs/recover/recover.h"
 #include "sdk/str.h"
 
 #define THREE "voter.0=A\nvoter.1=B\nvoter.2=C\n"

@@ -6,7 +6,7 @@
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
-bool network_parse(const char *text, Network *ret) {
+bool mr_network_parse(const char *text, Network *ret) {
         if (!text)
                 return false;
         _cleanup_free_ char *address = mr_strndup(text, strcspn(text, "/"));
@@ -24,18 +24,18 @@ bool network_parse(const char *text, Network *ret) {
         return true;
 }
 
-bool network_is_cidr(const char *text) {
-        return network_parse(text, NULL) && strchr(text, '/');
+bool mr_network_is_cidr(const char *text) {
+        return mr_network_parse(text, NULL) && strchr(text, '/');
 }
 
-void network_format(const Network *network, char ret[NETWORK_TEXT_MAX]) {
+void mr_network_format(const Network *network, char ret[NETWORK_TEXT_MAX]) {
         char address[INET6_ADDRSTRLEN] = "";
 
         (void) inet_ntop(network->family, network->address, address, sizeof(address));
         (void) snprintf(ret, NETWORK_TEXT_MAX, "%s/%u", address, (unsigned char) network->bits);
 }
 
-bool network_contains(const Network *outer, const Network *inner) {
+bool mr_network_contains(const Network *outer, const Network *inner) {
         if (outer->family != inner->family || outer->bits > inner->bits)
                 return false;
         for (int i = 0; i < outer->bits; i++)

@@ -16,7 +16,7 @@ static void redirect(posix_spawn_file_actions_t *actions, int stream, int to) {
                 (void) posix_spawn_file_actions_adddup2(actions, stream, to);
 }
 
-int process_start(Process process, pid_t *ret) {
+int mr_process_start(Process process, pid_t *ret) {
         posix_spawn_file_actions_t actions;
         posix_spawnattr_t attributes;
         sigset_t none, all;
@@ -44,7 +44,7 @@ int process_start(Process process, pid_t *ret) {
         return -r;
 }
 
-int process_wait(pid_t pid) {
+int mr_process_wait(pid_t pid) {
         int status;
 
         while (waitpid(pid, &status, 0) < 0)
@@ -53,7 +53,7 @@ int process_wait(pid_t pid) {
         return WIFEXITED(status) ? WEXITSTATUS(status) : -ECANCELED;
 }
 
-int process_run(Process process, MrBuf *out) {
+int mr_process_run(Process process, MrBuf *out) {
         char chunk[4096];
         int ends[2];
         pid_t pid;
@@ -62,12 +62,12 @@ int process_run(Process process, MrBuf *out) {
                 return -errno;
         process.output = process.output == PROCESS_CAPTURE ? ends[1] : process.output;
         process.errors = process.errors == PROCESS_CAPTURE ? ends[1] : process.errors;
-        const int r = process_start(process, &pid);
+        const int r = mr_process_start(process, &pid);
         (void) close(ends[1]);
         for (ssize_t n;
              r >= 0 && (n = TEMP_FAILURE_RETRY(read(ends[0], chunk, sizeof(chunk)))) > 0;)
                 if (out && out->size < CAPTURED_MAX)
                         mr_buf_append(out, chunk, (size_t) n);
         (void) close(ends[0]);
-        return r < 0 ? r : process_wait(pid);
+        return r < 0 ? r : mr_process_wait(pid);
 }

@@ -13,8 +13,8 @@ typedef struct Network {
 } Network;
 
 /* An address without a prefix length is a network of its own. `text` and `ret` may be NULL. */
-bool network_parse(const char *text, Network *ret);
+bool mr_network_parse(const char *text, Network *ret);
 /* Whether the text is a network with a prefix length. */
-bool network_is_cidr(const char *text);
-void network_format(const Network *network, char ret[NETWORK_TEXT_MAX]);
-bool network_contains(const Network *outer, const Network *inner);
+bool mr_network_is_cidr(const char *text);
+void mr_network_format(const Network *network, char ret[NETWORK_TEXT_MAX]);
+bool mr_network_contains(const Network *outer, const Network *inner);

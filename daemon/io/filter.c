@@ -62,16 +62,16 @@ int filter_run(char *const argv[], const void *input, size_t size, MrBuf *out, M
             (size > SIZE_MAX_KIB * 1024 || fcntl(pipes.in[1], F_SETPIPE_SZ, (int) size) < 0))
                 r = -EFBIG;
         if (r >= 0)
-                r = process_start((Process){argv, .input = pipes.in[0], .output = pipes.out[1],
-                                            .errors = pipes.errors[1]},
-                                  &pid);
+                r = mr_process_start((Process){argv, .input = pipes.in[0], .output = pipes.out[1],
+                                               .errors = pipes.errors[1]},
+                                     &pid);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot run %s", argv[0]);
         fd_close(&pipes.in[0]);
         fd_close(&pipes.out[1]);
         fd_close(&pipes.errors[1]);
         r = talk(&pipes, input, size, out, &errors);
-        const int code = process_wait(pid);
+        const int code = mr_process_wait(pid);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "%s does not listen", argv[0]);
         if (code != 0)

@@ -35,8 +35,8 @@ const MrAnnotation core_annotations[] = {
                 "`millctl procedure` does. "
                 "Remove it to go on"},
         {ANNOTATION_CONFIRM, .on = MR_ON_CLUSTERS | MR_ON_TENANTS,
-         .doc = "confirms or declines a deletion that waits, when many resources are deleted at "
-                "once"},
+         .doc = "`true` lets a deletion go on without a check or a wait, and `false` deletes only "
+                "the resource"},
         {MR_TAKE_OVER_ANNOTATION, .on = MR_ON_CLUSTERS,
          .doc = "moves a cluster from Strimzi. `inspect` only checks it. `start` "
                 "[adopts it while it runs](strimzi.md#adopting-a-running-cluster). `stopped` "

@@ -12,6 +12,7 @@ core_sources += files(
   'resources.c',
   'secrets.c',
   'store.c',
+  'uid.c',
   'unsaved.c',
   'upgrade.c',
   'values.c',

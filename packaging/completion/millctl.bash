@@ -142,6 +142,7 @@ _millctl() {
                 1) _millctl_words names "${words[0]}" ;;
                 esac
                 ;;
+        decline) ((${#words[@]} > 0)) || mapfile -t COMPREPLY < <(compgen -W deletions -- "$cur") ;;
         review) ((${#words[@]} > 0)) || mapfile -t COMPREPLY < <(compgen -W accept -- "$cur") ;;
         restart | withdraw)
                 if ((${#words[@]} > 0)); then _millctl_words names "${words[0]}"; else

@@ -21,7 +21,7 @@ static size_t next_word(const char **list) {
 static bool read_range(const char *word, size_t size, Network *ret) {
         _cleanup_free_ char *text = memchr(word, '/', size) ? mr_strndup(word, size) : NULL;
 
-        return network_parse(text, ret);
+        return mr_network_parse(text, ret);
 }
 
 /* A range of addresses also stands for those within it. */
@@ -31,7 +31,8 @@ static bool has_word(const char *list, const char *word, size_t size) {
 
         for (size_t n; (n = next_word(&list)) > 0; list += n)
                 if ((n == size && strncasecmp(list, word, n) == 0) ||
-                    (is_range && read_range(list, n, &outer) && network_contains(&outer, &inner)))
+                    (is_range && read_range(list, n, &outer) &&
+                     mr_network_contains(&outer, &inner)))
                         return true;
         return false;
 }

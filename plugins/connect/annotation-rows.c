@@ -28,6 +28,6 @@ const MrAnnotation connect_annotations[] = {
          .use = MR_ANNOTATION_ACTION, .doc = "names the connector whose offsets are meant"},
         {"strimzi.io/use-connector-resources", .value = "true", .kinds = "KafkaConnect",
          .doc = "[resources manage](connect.md#connectors) its connectors, and all others are "
-                "removed"},
+                "removed after an approval"},
         {},
 };

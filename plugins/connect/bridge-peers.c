@@ -18,7 +18,7 @@ int bridge_peers_admit(const MrResource *resource, MrError *err) {
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const char *text = mr_tree_string(mr_tree_at(list, i));
-                if (!network_is_cidr(text))
+                if (!mr_network_is_cidr(text))
                         return mr_fail(err, MR_INVALID, PATH,
                                        "\"%.64s\" is not a network; write networks in CIDR "
                                        "notation, as in 10.0.0.0/8,192.0.2.7/32",
@@ -35,7 +35,7 @@ static MrStrings peers_of(const Workers *workers) {
 
         mr_strings_add(workers->arena, &peers, MR_PEER_MACHINES);
         for (size_t i = 0; i < mr_tree_size(list); i++)
-                if (network_is_cidr(mr_tree_string(mr_tree_at(list, i))))
+                if (mr_network_is_cidr(mr_tree_string(mr_tree_at(list, i))))
                         mr_strings_add(workers->arena, &peers, mr_tree_string(mr_tree_at(list, i)));
         return peers;
 }

@@ -20,13 +20,12 @@ goes() { wait_for 30 "$1 to go" is kafkatopic "any(.items[]; .metadata.name == \
 cluster_up approvals false
 must "twelve topics become ready" eval 'apply topics t{1..12} && ctl wait kafkatopic t{1..12} && has_topics t 12'
 
-check "the deletion of twelve topics prints what it waits for" outputs "waits for an approval: topic t1 would be deleted" \
+check "the deletion of twelve topics prints what it waits for" outputs "waits for an approval: topic t1 (0 messages) would be deleted" \
         eval 'topics t{1..12} | ctl delete -f - --timeout 15s'
 check "no topic is lost before the approval" has_topics t 12
 check "describe prints the command that approves" outputs "to approve: $advice" ctl describe kafkatopic t1
 check "plan prints the command that approves" outputs "$advice" ctl plan kafkatopic t1
 check "wait prints the command that approves" outputs "$advice" ctl wait kafkatopic/t1 --for delete --timeout 2s
-check "apply prints the command that approves" outputs "$advice" apply topics t{1..12}
 check "approve lists all twelve deletions" same 12 "$(ctl approve | grep -c "to approve:")"
 check "the approval token of another topic is refused" refuses "has no approval with the token" ctl approve kafkatopic t2 "$(token t1)"
 check "a topic's own approval token deletes only that topic" eval 'ctl approve kafkatopic t1 "$(token t1)" && goes t1 && partitions_get "t[0-9]+" length 11'

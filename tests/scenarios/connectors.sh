@@ -6,7 +6,6 @@
 . "$worlds/connect.sh"
 
 rest() { h1 curl -sf -H 'Content-Type: application/json' "${@:2}" "http://h1:8083$1"; } # PATH [OPTION...]
-workers_log() { h1 journalctl -u 'connect@*' --no-pager -o cat; }
 
 source_spec="class: $source_class, tasksMax: 1, config: {file: /opt/kafka/external-configuration/in/lines, topic: lines},
   listOffsets: {toConfigMap: {name: offsets}}, alterOffsets: {fromConfigMap: {name: offsets}}"
@@ -39,7 +38,9 @@ test_ownership() {
         check "a connector that was made by hand stays without use-connector-resources" lists manual
         apply connect_spec "$release" 2 true >/dev/null
         check "a KafkaConnector is ready with use-connector-resources" ready kafkaconnector/source
-        check "use-connector-resources removes a connector that was made by hand" gets_listed source
+        check "a connector that was made by hand waits for an approval" eval 'gets kafkaconnect/c ".status.approvals[0].reason == \"Prune\"" && lists "manual source"'
+        annotate kafkaconnect c "millrace.io/approve=$(field kafkaconnect/c '.status.approvals[0].token')" >/dev/null
+        check "the approval removes a connector that was made by hand" gets_listed source
 }
 
 test_states() {

@@ -7,12 +7,13 @@
 . "$worlds/connect.sh"
 
 often='offset.lag.max: 0, refresh.topics.interval.seconds: 2, refresh.groups.interval.seconds: 2'
+failing='transforms: f, transforms.f.type: org.apache.kafka.connect.transforms.ExtractField$Value, transforms.f.field: x'
 
-mirror() { # by_mtls|by_scram
+mirror() { # by_mtls|by_scram [SOURCE-OPTIONS]
         object KafkaMirrorMaker2 m "spec: {version: $release, replicas: 1, $heap,
   target: {alias: b, $(by_mtls my-cluster), $(group m), config: {$light}},
   mirrors: [{source: {alias: a, $("$1" a)}, topicsPattern: orders, groupsPattern: readers,
-    sourceConnector: {config: {$often, $single_copies}},
+    sourceConnector: {autoRestart: {enabled: true}, config: {$often, $single_copies${2:+, $2}}},
     checkpointConnector: {config: {$often, checkpoints.topic.replication.factor: 1, emit.checkpoints.interval.seconds: 1,
       sync.group.offsets.enabled: true, sync.group.offsets.interval.seconds: 1}}}]}"
 }
@@ -29,6 +30,7 @@ copies_load() { cut -d' ' -f2 "$scratch/acked" | copies a.orders; }
 goes_on_copying() { load_goes_on && copies_load; }
 has_offset() { same "$1" "$(millctl kafka -n default -c my-cluster groups describe readers -o json | jq '.[0].committed')"; }
 tasks_run() { wait_for 90 "the tasks" has kafkamirrormaker2/m '[.status.connectors[]? | .connector, .tasks[]? | .state] == [range(4) | "RUNNING"]'; }
+has_logged() { [ "$(workers_log | grep -c -- "$2")" -ge "$1" ]; } # COUNT REGEX
 recovers() { wait_for 120 "the worker" has_restarted "$1" && settles_as kafkamirrormaker2/m && tasks_run; } # PROCESSES
 
 apply mirror by_scram >/dev/null
@@ -50,6 +52,13 @@ check "the mirror keeps copying after a worker was killed" goes_on_copying
 at_source load_stop
 check "the target has each message that the source acknowledged" copies_load
 check "the group resumes in the target at its position in the source" prints 101 kcat -q -c 1 -G readers a.orders
+if on_hosts; then
+        # A transform that needs a structure fails on each message. The second restart comes two minutes after the first.
+        must "a mirror gets a transform that fails" eval 'apply mirror by_mtls "$failing" && wait_for 60 "the transform" has_logged 1 "TransformationChain{.*ExtractField" &&
+                produce orders 102 102'
+        check "a failed connector of a mirror restarts more than once" wait_for 240 "three failures" has_logged 3 "Task threw an uncaught and unrecoverable"
+        check "the status counts its restarts" gets kafkamirrormaker2/m 'any(.status.autoRestartStatuses[]; .count == 2)'
+fi
 must "MirrorMaker 2 is deleted" res delete kafkamirrormaker2 m
 
 apply object KafkaMirrorMaker old "spec: {replicas: 1, $heap, include: old, producer: {$(by_mtls my-cluster)},

@@ -31,7 +31,8 @@ static void a_token_lasts_through_time_and_a_restart(void **state) {
 
         delete_imported(sim, "t", "");
         _cleanup_free_ char *token = mr_strdup(token_of(sim, "t"));
-        assert_has(sim_approval(sim, TOPIC, "t", DELETION, "loss"), "topic t would be deleted");
+        assert_has(sim_approval(sim, TOPIC, "t", DELETION, "loss"),
+                   "topic t (0 messages) would be deleted");
         assert_unready(sim, TOPIC, "t", "millctl approve kafkatopic t a");
         sim_run(sim, 600 * SIM_SEC);
         sim_crash(sim);

@@ -175,7 +175,7 @@ static void many_missing_topics_keep_their_resources(void **state) {
         assert_ready(sim, TOPIC, "t1");
 }
 
-static void deletions_during_an_outage_keep_their_own_bursts(void **state) {
+static void deletions_during_an_outage_count_as_one_burst(void **state) {
         Sim *sim = *state;
 
         create(sim, 12);
@@ -190,7 +190,7 @@ static void deletions_during_an_outage_keep_their_own_bursts(void **state) {
         sweep(sim);
         sweep(sim);
         for (int i = 0; i < 11; i++)
-                assert_int_equal(sim_entity(sim, "Topic", name_of(i)) != NULL, i < 5);
+                assert_non_null(sim_entity(sim, "Topic", name_of(i)));
         assert_unready(sim, TOPIC, "t0", "many resources were deleted at once");
 }
 
@@ -454,7 +454,7 @@ int main(void) {
                 TENANT_TEST(a_failed_denied_or_empty_list_deletes_nothing),
                 TENANT_TEST(more_than_a_tenth_waits_for_a_confirmation),
                 TENANT_TEST(a_typo_in_the_annotation_that_keeps_a_topic_deletes_nothing),
-                TENANT_TEST(deletions_during_an_outage_keep_their_own_bursts),
+                TENANT_TEST(deletions_during_an_outage_count_as_one_burst),
                 TENANT_TEST(fewer_than_five_need_none),
                 TENANT_TEST(many_missing_topics_keep_their_resources),
                 TENANT_TEST(a_deletion_waits_for_the_cluster_unless_that_is_gone),

@@ -141,6 +141,12 @@ static void deleting_or_renewing_a_secret_makes_one_new_password(void **state) {
         assert_new_password(sim, &password);
         sim_lose_secret(sim, "ann");
         assert_new_password(sim, &password);
+        sim->link_fails = 100;
+        sweep(sim);
+        sim_lose_secret(sim, "ann");
+        sweep(sim);
+        sim->link_fails = 0;
+        assert_new_password(sim, &password);
         sim_apply(sim, RENEW("true"));
         assert_new_password(sim, &password);
         sim_apply(sim, RENEW("again"));

@@ -422,7 +422,7 @@ static void a_pool_that_cannot_be_planned_keeps_its_claim(void **state) {
 }
 
 static void a_held_deletion_is_logged_once(void **state) {
-        static const char line[] = "KafkaTopic/default/t: the deletion waits: topic t would be";
+        static const char line[] = "KafkaTopic/default/t: the deletion waits: topic t ";
         World *w = *state;
 
         write_file(w, OF_TOPIC, TOPIC_WITH("strimzi.io/manged: 'false'", ""));

@@ -53,6 +53,7 @@ sim_tests += [
   'lost-logs',
   'majority',
   'members',
+  'memory',
   'merge',
   'metrics',
   'migration',
@@ -74,6 +75,7 @@ sim_tests += [
   'reach',
   'rebalance',
   'reboots',
+  'records',
   'refused-upgrades',
   'references',
   'relocation',
@@ -116,6 +118,7 @@ sim_tests += [
   'trust',
   'undo',
   'upgrade',
+  'used-topics',
   'users',
   'verdict',
   'volumes',
@@ -134,7 +137,7 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
   'listeners', 'preview_losses', 'teams', 'topics', 'users']
 # These simulate hours or weeks. The gate runs them.
 sim_long = ['authorities', 'clones', 'cluster_stop', 'commits', 'guards', 'known_slips', 'limits',
-  'migration', 'moves', 'relocation_status', 'rolls', 'slips', 'stops']
+  'memory', 'migration', 'moves', 'records', 'relocation_status', 'rolls', 'slips', 'stops']
 sim_longest = ['acls', 'adoption', 'aside', 'before', 'drains', 'empty', 'ensemble', 'factors',
   'filling', 'fleet', 'full_disks', 'going_on', 'growing_claims', 'ids', 'imbalance', 'inputs',
   'issuers', 'known_commits', 'lag', 'machines', 'majority', 'old_volumes', 'option_effects',

@@ -445,6 +445,8 @@ static void a_foreign_user_that_a_team_leaves_behind_stays_in_the_approval(void 
         assert_int_equal(count_rules(sim, "User:legacy"), 0);
         assert_says(KAFKA, "not theirs: legacy in shop");
         apply(sim, "KafkaUser/default/legacy", SCRAM);
+        assert_true(sim_approve(sim, USER, "legacy", "FirstSync"));
+        pass_time(sim);
         assert_null(strstr(part_of(sim, KAFKA, "status.conditions"), "not theirs"));
         assert_at_rest(sim);
 }

@@ -93,12 +93,15 @@ int main(int argc, char **argv) {
         for (unsigned long n = 0; sigtimedwait(&end, NULL, &pause) < 0; n++) {
                 char text[64];
                 int size = snprintf(text, sizeof(text), "%lld-%lu", start, n);
-                for (int i = optind; i < argc; i++)
-                        if (rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(argv[i]),
-                                              RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
-                                              RD_KAFKA_V_VALUE(text, size), RD_KAFKA_V_END))
+                for (int i = optind; i < argc; i++) {
+                        const rd_kafka_resp_err_t r =
+                                rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(argv[i]),
+                                                  RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
+                                                  RD_KAFKA_V_VALUE(text, size), RD_KAFKA_V_END);
+                        if (r)
                                 fprintf(stderr, "failed before it was sent: %s\n",
-                                        rd_kafka_err2str(rd_kafka_last_error()));
+                                        rd_kafka_err2str(r));
+                }
                 rd_kafka_poll(producer, 0);
         }
         if (rd_kafka_flush(producer, 60000))

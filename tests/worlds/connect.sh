@@ -15,6 +15,7 @@ else
 fi
 # A sink writes into the working directory of the worker that has its task.
 written() { for i in 0 1; do work_file "c-connect-$i" "$1" 2>/dev/null || :; done; } # FILE
+workers_log() { h1 journalctl -u 'connect@*' --no-pager -o cat; } # on hosts
 worker_goes() { wait_for 60 "$1 to go" worker_is_absent "$1"; } # NODE
 
 # Connect and the mirrors make their topics without a KafkaTopic.

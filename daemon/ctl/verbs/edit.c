@@ -48,9 +48,9 @@ static int run_editor(const char *path, MrError *err) {
         char *const arguments[] = {"/bin/sh", "-c", command, "sh", file, NULL};
         pid_t pid;
 
-        int status = process_start((Process){arguments}, &pid);
+        int status = mr_process_start((Process){arguments}, &pid);
         void (*handler)(int) = signal(SIGINT, SIG_IGN);
-        status = status < 0 ? status : process_wait(pid);
+        status = status < 0 ? status : mr_process_wait(pid);
         (void) signal(SIGINT, handler);
         if (status != 0)
                 return mr_fail(err, MR_INVALID, NULL,

@@ -54,7 +54,8 @@ int system_submit(const Tracked *tracked, MrTree *take_changes, MrError *err);
 /* Replaces its timer after a new plan. */
 void tenant_schedule(Tenant *tenant, const Desire *desire, const MrFacts *facts);
 /* Whether this pass must leave its status as it is. */
-bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts);
+bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts, const MrTree *status,
+                         const Plan *plan);
 /* Asks the platform to add or remove its finalizer. Creations of entities wait until it is there,
  * unless the platform records the tenant with this status. Returns as MrPlatformOps.record. */
 int tenant_set_finalizer(const Tenant *tenant, const MrTree *status, Plan *plan);

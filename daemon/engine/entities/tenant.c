@@ -173,10 +173,17 @@ void tenant_schedule(Tenant *tenant, const Desire *desire, const MrFacts *facts)
 
 /* An outage of the cluster, a lagging node or a start of the daemon must not rewrite thousands of
  * statuses. */
-bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts) {
+bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts, const MrTree *status,
+                         const Plan *plan) {
         const MrResource *resource = &tenant->tracked->document->resource;
 
         if (!facts_entities_have(facts, "unknown"))
+                return false;
+        /* Only the pass that makes a secret can record that. */
+        if (plan_has_ready(plan, STEP_BIT(MR_VERB_CREATE) | STEP_BIT(MR_VERB_UPDATE),
+                           STEP_BIT(MR_CARRIER_STORE)) &&
+            !mr_tree_equal(mr_tree_get(status, STATUS_MANAGES),
+                           mr_tree_get(mr_resource_status(resource), STATUS_MANAGES)))
                 return false;
         bool will_pass =
                 system_trouble(tenant->system) || facts_entities_have(facts, MR_ENTITY_BEHIND);

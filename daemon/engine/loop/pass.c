@@ -296,21 +296,20 @@ static bool needs_status(const Engine *engine, const Pass *pass) {
 
 static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         Tracked *tracked = pass->tracked;
+        const MrResource *resource = &tracked->document->resource;
         Plan *plan = pass->plan;
-        /* A new tenant begins with its secrets, and the next pass has more to say. But
-         * only this pass knows that it has made them, which matters if it could not read its
-         * entities. */
-        bool is_too_early = !mr_resource_status(&tracked->document->resource) &&
-                            is_making_secrets(plan) &&
+        /* A new tenant begins with its secrets, and the next pass has more to say. But only this
+         * pass knows that it has made them, which matters if its entities are unread or exist. */
+        bool is_too_early = !mr_resource_status(resource) && is_making_secrets(plan) &&
                             !facts_entities_have(pass->facts, "unknown") &&
                             !mr_parts_notes(pass->desire->parts)->needs_secret_first;
-
         const int recorded = tenant_set_finalizer(tracked->tenant, pass->desire->status, plan);
         bool is_needed = needs_status(engine, pass);
         if (plan_ready(plan) == 0)
                 engine_clear_failure(tracked);
         planner_record_approvals(tracked, pass->desire, plan, pass->facts, pass->desire->status);
-        if (!tenant_keeps_status(tracked->tenant, pass->facts) && (is_needed || !is_too_early))
+        if (!tenant_keeps_status(tracked->tenant, pass->facts, pass->desire->status, plan) &&
+            (is_needed || !is_too_early))
                 status_report_tenant(&engine->reporter, tracked, pass->desire, plan, pass->facts,
                                      pass->reason);
         /* Requests to the system leave after the commit that ends the time slice. Other steps begin
@@ -321,10 +320,8 @@ static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {
         tracked_set_settled(tracked, plan_size(plan) == 0 && pass->desire->recheck_sec == 0);
         if (pass->reason || (plan_size(plan) == 0 && !facts_entities_have(pass->facts, "unknown")))
                 workqueue_set_asked(tracked, false);
-        bool waits =
-                is_needed && !(recorded >= 0 ? recorded
-                                             : observer_has_status(engine->observer,
-                                                                   &tracked->document->resource));
+        bool waits = is_needed &&
+                     !(recorded >= 0 ? recorded : observer_has_status(engine->observer, resource));
         if (waits)
                 workqueue_retry_after(tracked, STATUS_RETRY_USEC);
         if (mr_tree_get(pass->desire->status, STATUS_MANAGES))

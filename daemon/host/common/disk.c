@@ -64,8 +64,8 @@ int disk_run(const char *const arguments[], MrBuf *out) {
 
         for (size_t i = 0; i < ARGUMENTS_MAX && arguments[i]; i++)
                 copied[i] = mr_strdup(arguments[i]);
-        int r = process_run((Process){copied, .output = PROCESS_CAPTURE, .errors = PROCESS_CAPTURE},
-                            out);
+        int r = mr_process_run(
+                (Process){copied, .output = PROCESS_CAPTURE, .errors = PROCESS_CAPTURE}, out);
         for (size_t i = 0; copied[i]; i++)
                 free(copied[i]);
         return r;

@@ -2,6 +2,9 @@
  * tables, including ours, and this is the only way to notice. */
 
 #include <errno.h>
+/* The kernel's headers yield to this one only if it comes first. */
+#include <netinet/in.h>
+
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>

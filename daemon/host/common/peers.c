@@ -37,10 +37,10 @@ static void peers_done(Peers *peers) {
 bool peer_network_read(const char *text, PeerNetwork *ret) {
         Network network;
 
-        if (!network_parse(text, &network))
+        if (!mr_network_parse(text, &network))
                 return false;
         ret->family = network.family;
-        network_format(&network, ret->text);
+        mr_network_format(&network, ret->text);
         return true;
 }
 

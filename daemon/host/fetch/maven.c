@@ -157,9 +157,10 @@ static int maven_run(const char *scratch, char *project, const char *target,
                 NULL};
         _cleanup_buf_ MrBuf printed = {};
 
-        const int r = process_run((Process){arguments, .directory = scratch,
-                                            .output = PROCESS_CAPTURE, .errors = PROCESS_CAPTURE},
-                                  &printed);
+        const int r =
+                mr_process_run((Process){arguments, .directory = scratch, .output = PROCESS_CAPTURE,
+                                         .errors = PROCESS_CAPTURE},
+                               &printed);
         if (r < 0 && r != -ECANCELED)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "cannot run mvn: %s; install Maven on this host, or use an artifact "

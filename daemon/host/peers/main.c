@@ -44,10 +44,10 @@ static int load(MrError *err) {
                 return mr_fail_errno(err, errno, NULL, "cannot start " PEERS_FILTER);
         if (child == 0)
                 load_child();
-        return process_wait(child) == 0 ? 0
-                                        : mr_fail(err, MR_TRANSIENT, NULL,
-                                                  "the packet filter refused the rules of " RULES
-                                                  "; the lines above say why");
+        return mr_process_wait(child) == 0 ? 0
+                                           : mr_fail(err, MR_TRANSIENT, NULL,
+                                                     "the packet filter refused the rules of " RULES
+                                                     "; the lines above say why");
 }
 
 /* Returns how many ports are closed. */

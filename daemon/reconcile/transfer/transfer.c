@@ -19,7 +19,8 @@ static int ask_operands(DesireInput input, Desire *desire, MrError *err) {
         const MrResource *resource = &input.document->resource;
 
         mr_parts_relocation(desire->parts)->is_deleted = relocation_precedes_deletion(resource);
-        if (adoption_precedes_deletion(resource) || mr_parts_relocation(desire->parts)->is_deleted)
+        if (adoption_precedes_deletion(resource, input.facts) ||
+            mr_parts_relocation(desire->parts)->is_deleted)
                 input.document = as_not_deleted(input.document, desire->arena);
         *mr_parts_adoption(desire->parts) =
                 (MrAdoption){desire->parts, &input.document->resource, input.observed};

@@ -1967,6 +1967,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -4024,6 +4027,9 @@ spec:
                   properties:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
+                      type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
                       type: string
                     command:
                       description: The command that approves it.

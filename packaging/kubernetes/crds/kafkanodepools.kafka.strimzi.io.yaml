@@ -864,6 +864,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -1785,6 +1788,9 @@ spec:
                   properties:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
+                      type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
                       type: string
                     command:
                       description: The command that approves it.

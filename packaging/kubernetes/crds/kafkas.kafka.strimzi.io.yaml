@@ -6385,6 +6385,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -6608,6 +6611,10 @@ spec:
                       type: integer
                     type: array
                 type: object
+              recentDeletions:
+                description: When topics with messages and users were deleted, for the last ten minutes.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               registeredNodeIds:
                 description: Ids of the brokers that are registered in a KRaft cluster.
                 items:
@@ -13070,6 +13077,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -13293,6 +13303,10 @@ spec:
                       type: integer
                     type: array
                 type: object
+              recentDeletions:
+                description: When topics with messages and users were deleted, for the last ten minutes.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               registeredNodeIds:
                 description: Ids of the brokers that are registered in a KRaft cluster.
                 items:

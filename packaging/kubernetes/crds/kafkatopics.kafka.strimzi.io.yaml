@@ -96,6 +96,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -185,6 +188,10 @@ spec:
                     items:
                       type: string
                     type: array
+                  taken:
+                    description: Options that the resource took from Kafka. An edit of one that could lose messages needs an approval.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   taking:
                     description: Fields that are being changed in the resource.
                     items:
@@ -285,6 +292,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -374,6 +384,10 @@ spec:
                     items:
                       type: string
                     type: array
+                  taken:
+                    description: Options that the resource took from Kafka. An edit of one that could lose messages needs an approval.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   taking:
                     description: Fields that are being changed in the resource.
                     items:
@@ -474,6 +488,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -563,6 +580,10 @@ spec:
                     items:
                       type: string
                     type: array
+                  taken:
+                    description: Options that the resource took from Kafka. An edit of one that could lose messages needs an approval.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   taking:
                     description: Fields that are being changed in the resource.
                     items:
@@ -663,6 +684,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -752,6 +776,10 @@ spec:
                     items:
                       type: string
                     type: array
+                  taken:
+                    description: Options that the resource took from Kafka. An edit of one that could lose messages needs an approval.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   taking:
                     description: Fields that are being changed in the resource.
                     items:

@@ -241,6 +241,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -530,6 +533,9 @@ spec:
                   properties:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
+                      type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
                       type: string
                     command:
                       description: The command that approves it.
@@ -821,6 +827,9 @@ spec:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
                       type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
+                      type: string
                     command:
                       description: The command that approves it.
                       type: string
@@ -1110,6 +1119,9 @@ spec:
                   properties:
                     approvedBy:
                       description: command or annotation. It is absent while the approval is open.
+                      type: string
+                    causes:
+                      description: Why a deletion waits, as words with commas between.
                       type: string
                     command:
                       description: The command that approves it.

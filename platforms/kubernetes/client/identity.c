@@ -201,10 +201,10 @@ static char **environment_of(const KubeExec *exec) {
 static int spawn(const KubeExec *exec, int output, pid_t *ret) {
         _cleanup_free_ char **environment = environment_of(exec);
 
-        return process_start((Process){exec->arguments, environment, .input = PROCESS_DISCARD,
-                                       .output = output, .errors = PROCESS_DISCARD,
-                                       .has_own_group = true},
-                             ret);
+        return mr_process_start((Process){exec->arguments, environment, .input = PROCESS_DISCARD,
+                                          .output = output, .errors = PROCESS_DISCARD,
+                                          .has_own_group = true},
+                                ret);
 }
 
 static int follow(Identity *identity, int *take_fd) {
@@ -239,7 +239,7 @@ static int run(Identity *identity) {
                 return 0;
         (void) kill(-identity->pid, SIGKILL);
         if (!identity->child)
-                (void) process_wait(identity->pid);
+                (void) mr_process_wait(identity->pid);
         return r;
 }
 

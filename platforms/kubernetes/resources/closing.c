@@ -32,8 +32,7 @@ static void on_answer(void *userdata, int r, const MrError *err, unsigned status
         if (r < 0 && r != -ENOENT && (err->kind == MR_TRANSIENT || status == 401))
                 return;
         closing->answered_usec = closing->sent_usec;
-        closing->why = strstr(message, "because it is being terminated")
-                               ? "its namespace is being deleted"
+        closing->why = strstr(message, "is being terminated") ? "its namespace is being deleted"
                        : strstr(message, "custom resource definition is terminating")
                                ? "its CRD is being deleted"
                                : NULL;
@@ -47,7 +46,7 @@ static void ask(const Followed *kind, Closing *closing) {
         mr_tree_set_string(body, "apiVersion", mr_below(kind->group, "/apis"));
         mr_tree_set_string(body, "kind", kind->kind->name);
         mr_tree_set_string(mr_tree_need_map(body, "metadata"), "generateName", "millrace-dry-run-");
-        closing->sent_usec = now_usec();
+        closing->sent_usec = pace_now(kind->follow->event, CLOCK_MONOTONIC);
         closing->request =
                 client_request(kind->follow->client, &(RequestArgs){.method = "POST",
                                                                     .path = path,
@@ -69,7 +68,8 @@ bool closing_find(Followed *kind, const char *ns, uint64_t since_usec, const cha
         LIST_EACH (Closing, one, &kind->closings)
                 if (mr_streq(one->ns, ns))
                         closing = one;
-                else if (now_usec() > one->sent_usec + KEPT_USEC)
+                else if (pace_now(kind->follow->event, CLOCK_MONOTONIC) >
+                         one->sent_usec + KEPT_USEC)
                         closing_free(kind, one);
         if (!closing) {
                 closing = mr_calloc(1, sizeof(Closing) + strlen(ns) + 1);

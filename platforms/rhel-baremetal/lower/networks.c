@@ -7,7 +7,7 @@
 
 /* Clears the bits after the prefix. */
 static bool network_read(const char *text, Network *ret) {
-        if (!network_parse(text, ret))
+        if (!mr_network_parse(text, ret))
                 return false;
         for (int i = ret->bits; i < (int) sizeof(ret->address) * 8; i++)
                 ret->address[i / 8] &= (unsigned char) ~(0x80U >> i % 8);
@@ -23,13 +23,13 @@ static void add_rest(MrArena *arena, Network network, const Network *except, siz
         if (ret->n > LOWER_NETWORKS_MAX)
                 return;
         for (size_t i = 0; i < n; i++) {
-                if (network_contains(&except[i], &network))
+                if (mr_network_contains(&except[i], &network))
                         return;
-                is_touched |= network_contains(&network, &except[i]);
+                is_touched |= mr_network_contains(&network, &except[i]);
         }
         if (!is_touched) {
                 char text[NETWORK_TEXT_MAX];
-                network_format(&network, text);
+                mr_network_format(&network, text);
                 return mr_strings_add(arena, ret, mr_arena_strdup(arena, text));
         }
         int64_t i = network.bits++;

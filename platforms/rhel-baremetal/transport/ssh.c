@@ -78,16 +78,16 @@ static int child_start(Ssh *ssh, sd_event *event, char **arguments, int socket) 
         int errors = errors_open(ssh, event);
         if (errors < 0)
                 return errors;
-        int r = process_start((Process){arguments, environment, .input = socket, .output = socket,
-                                        .errors = errors},
-                              &pid);
+        int r = mr_process_start((Process){arguments, environment, .input = socket,
+                                           .output = socket, .errors = errors},
+                                 &pid);
         close(errors);
         if (r < 0)
                 return r;
         r = sd_event_add_child(event, &ssh->child, pid, WEXITED, on_ended, ssh);
         if (r < 0) {
                 (void) kill(pid, SIGKILL);
-                (void) process_wait(pid);
+                (void) mr_process_wait(pid);
         }
         return r;
 }

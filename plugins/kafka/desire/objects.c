@@ -247,7 +247,8 @@ static void add_firewall(const KafkaCluster *cluster, MrParts *parts) {
                         .port = ((const Listener *) listeners->items + i)->port,
                         .asked = mr_tree_get(mr_tree_at(written, i), "networkPolicyPeers"),
                 };
-        n += objects_open_ports(parts, cluster->nodes[0].name, accesses + n);
+        if (cluster->n_nodes > 0)
+                n += objects_open_ports(parts, cluster->nodes[0].name, accesses + n);
         mr_parts_add(parts,
                      (MrPart){.kind = MR_PART_FIREWALL,
                               .firewall = {.name = mr_arena_strf(cluster->arena,

@@ -200,7 +200,7 @@ static int check_authentication(const Listener *listener, MrError *err) {
 }
 
 static int check_network(const char *text, const char *field, MrError *err) {
-        if (network_is_cidr(text))
+        if (mr_network_is_cidr(text))
                 return 0;
         return mr_fail(err, MR_INVALID, field,
                        "%s is not a network; write it in CIDR notation, as in 10.0.0.0/8", text);

@@ -174,9 +174,15 @@ bool user_has_new_password(const User *user) {
                                    !user->is_named && !user->chosen);
 }
 
+bool user_new_password_is_approved(const User *user) {
+        return user_is_restored(user) ||
+               mr_streq(mr_tree_find_string(user->old, STATUS_MANAGES "." GENERATED), "approved");
+}
+
 void user_note_new_password(const User *user) {
         if (user->generates && !user->resource->is_deleted && !mr_assumed(user->facts))
-                mr_tree_set_string(record_of(user), GENERATED, "true");
+                mr_tree_set_string(record_of(user), GENERATED,
+                                   user_new_password_is_approved(user) ? "approved" : "true");
 }
 
 void user_forget_password(const User *user) {
@@ -325,15 +331,14 @@ const char *user_guard_password(const User *user, const MrEntity *entity) {
         if (is_restored) {
                 set_known(user, NONE_KNOWN);
         } else if (is_put_back(user, found)) {
-                return ask(user, mr_arena_strf(user->arena, "put back %s %s", found, next),
-                           mr_arena_strf(
-                                   user->arena,
-                                   "the Secret %s was given another password than the one that %s "
-                                   "has in Kafka, "
-                                   "and it may be one that was revoked; taking it locks out the "
-                                   "clients with the "
-                                   "present one. Delete the Secret to get a new password instead",
-                                   user->secret, user->name));
+                return ask(
+                        user, mr_arena_strf(user->arena, "put back %s %s", found, next),
+                        mr_arena_strf(user->arena,
+                                      "the Secret %s was given another password than the one that "
+                                      "%s has in Kafka, and it may be one that was revoked; taking "
+                                      "it locks out the clients with the present one. Delete the "
+                                      "Secret to get a new password instead",
+                                      user->secret, user->name));
         } else if (is_known(user, found) || mr_assumed(user->facts)) {
                 /* A review assumes that Kafka has the password of the old files. */
                 set_known(user, mr_arena_strf(user->arena, "%s %s", found, next));

@@ -22,10 +22,9 @@ static const MrTree *unmanaged(const User *user, size_t section) {
         return fact.found;
 }
 
-/* A password from a Secret that was already there counts as unchanged. A restored user without its
- * Secret has had an approval of its own. */
+/* A password from a Secret that was already there counts as unchanged. */
 static bool replaces_password(const User *user, const MrTree *found) {
-        return found && !user->policy.team && !user_is_restored(user) &&
+        return found && !user->policy.team && !user_new_password_is_approved(user) &&
                !user_has_set_password(user, found) && user_has_new_password(user);
 }
 

@@ -151,6 +151,8 @@ void user_begin_record(const User *user, const char *section);
 /* Whether its password is generated in this pass, or was, and has not reached Kafka yet. */
 bool user_has_new_password(const User *user);
 /* Records that for later passes. */
+/* A restored user without its Secret gets one only after the approval NewSecrets. */
+bool user_new_password_is_approved(const User *user);
 void user_note_new_password(const User *user);
 /* Whether the password in Kafka is from this resource, or is one that nobody knows. */
 bool user_has_set_password(const User *user, const MrTree *found);

@@ -1,5 +1,7 @@
 /* The daemon's state goes back in time. The table at the end lists the steps. */
 
+#include <string.h>
+
 #include "sim/world/messages/private.h"
 #include "slips.h"
 #include "store/private.h"
@@ -59,6 +61,45 @@ static void go_back(Slip *slip, const char *first _unused_, char *rest _unused_)
         sim_start(slip->sim);
 }
 
+static void forget(Slip *slip, const char *resource, char *field) {
+        _cleanup_free_ char *kind = mr_strndup(resource, strcspn(resource, "/"));
+        const char *name = resource + strlen(kind) + 1;
+        Sim *sim = slip->sim;
+
+        sim_stop(sim);
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, kind, name);
+        if (!field)
+                status = mr_tree_free(status) ?: mr_tree_new_map();
+        else
+                mr_tree_remove(status, field);
+        if (status && store_update_status(sim->store, kind, "default", name, status, 0, NULL) < 0)
+                abort();
+        sim->kafka->status = mr_tree_free(sim->kafka->status);
+        sim_start(sim);
+}
+
+static void refuse_limits(Sim *sim, const MrTree *options) {
+        MR_TREE_EACH (value, options) {
+                const char *key = mr_tree_key(options, value_at);
+                if (*(mr_tree_string(value) ?: "") &&
+                    (strstr(key, "throttled") || strstr(key, "cordoned") ||
+                     (mr_streq(key, "min.insync.replicas") &&
+                      mr_streq(mr_tree_string(value), "1"))))
+                        sim_violated(sim, "Progress: %s stays at %s", key, mr_tree_string(value));
+        }
+}
+
+static void expect_no_limits(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        const SimKafka *kafka = slip->sim->kafka;
+        const SimCluster *cluster = kafka->clusters.items[kafka->clusters.n - 1];
+
+        MR_TREE_EACH (options, cluster->configs)
+                refuse_limits(slip->sim, options);
+        refuse_limits(slip->sim, sim_kafka_partition(slip->sim, "orders", 0)->topic->config);
+        if (mr_tree_size(cluster->quotas) > 0)
+                sim_violated(slip->sim, "Progress: a default quota stays");
+}
+
 static void add_user(Slip *slip, const char *name, char *rest _unused_) {
         _cleanup_free_ char *json = mr_strf(
                 "{\"apiVersion\": \"kafka.strimzi.io/v1\", \"kind\": \"KafkaUser\", \"metadata\": "
@@ -88,8 +129,10 @@ static void expect_passwords(Slip *slip, const char *name, char *counts) {
 
 const SlipStep slip_past[] = {
         {"snapshot", snapshot},
-        {"go-back", go_back},   /* to the last snapshot, or else to the past of clusters.c */
-        {"add-user", add_user}, /* NAME */
+        {"go-back", go_back}, /* to the last snapshot, or else to the past of clusters.c */
+        {"forget", forget},   /* KIND/NAME [FIELD]: its status loses that field, or all */
+        {"expect-no-limits", expect_no_limits}, /* no throttle, cordon, quota or lowered minimum */
+        {"add-user", add_user},                 /* NAME */
         {"new-password", new_password},         /* NAME: its Secret is deleted */
         {"expect-passwords", expect_passwords}, /* NAME PRESENT FORMER: how many it has */
         {},

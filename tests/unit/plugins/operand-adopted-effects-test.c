@@ -81,34 +81,32 @@ static void adopted_brokers_keep_their_tiered_storage_until_the_approval(void **
 }
 
 /* The parts of `spec` after a pass over `first`, which leaves only its status. */
-static MrParts *edit(const char *key, const char *first, const char *spec) {
+static MrParts *edit(const char *first, const char *spec) {
         _cleanup_(world_freep) World *before = adopting(first), *world = adopting(spec);
         _cleanup_(mr_tree_freep) MrTree *status = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
 
-        facts_remember(before->facts, key, "{}");
+        store_status(before->documents[0], "{}");
         assert_int_equal(world_status(before, before->documents[0], status, NULL), 0);
         mr_json_write(status, 0, &text);
-        facts_remember(world->facts, key, mr_buf_text(&text));
+        store_status(world->documents[0], mr_buf_text(&text));
         MrParts *parts = mr_parts_new();
         assert_int_equal(world_parts(world, world->documents[0], parts, NULL), 0);
         return parts;
 }
 
 static void adopted_workers_keep_their_group_until_the_approval(void **state _unused_) {
-        _cleanup_(mr_parts_freep) MrParts *parts =
-                edit("KafkaConnect/default/c", CONNECT("old"), CONNECT("new"));
+        _cleanup_(mr_parts_freep) MrParts *parts = edit(CONNECT("old"), CONNECT("new"));
 
         assert_true(is_warned(parts, MR_HIDE_STATE, "group.id changes from old to new"));
         assert_string_equal(setting_of(parts, "c-connect-0", "group.id"), "old");
 }
 
 static void a_changed_listener_gets_its_caution(void **state _unused_) {
-        _cleanup_(mr_parts_freep) MrParts *parts =
-                edit("Kafka/default/c", PLAIN,
-                     "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\nspec: "
-                     "{kafka: {version: 4.3.1, listeners: [{name: plain, port: 9095, type: "
-                     "internal, tls: false}]}}\n" BROKERS);
+        _cleanup_(mr_parts_freep) MrParts *parts = edit(
+                PLAIN, "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\nspec: "
+                       "{kafka: {version: 4.3.1, listeners: [{name: plain, port: 9095, type: "
+                       "internal, tls: false}]}}\n" BROKERS);
         const char *message = mr_tree_get_string(mr_tree_at(mr_parts_losses(parts), 0), "message");
 
         assert_non_null(strstr(message ?: "", "port changes from 9092 to 9095"));

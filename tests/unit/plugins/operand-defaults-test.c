@@ -102,6 +102,16 @@ static void only_a_cluster_that_began_empty_is_new(void **state _unused_) {
                 {"hosts that do not answer", 1, .status = RUN, .expected = "---"},
                 {"the same with a mark", 1, .status = "{\"safeDefaults\": true}",
                  .expected = "111"},
+                {"a restore whose metadata has a minimum", 3, .claims = CLAIM(WITH_DATA),
+                 .view = "{\"configs\": {\"0\": {\"min.insync.replicas\": \"2\"}}}",
+                 .expected = "32-"},
+                {"the next pass of that restore", 3, .claims = CLAIM(WITH_DATA),
+                 .status = "{\"clusterId\": \"A\", \"defaultConfig\": {\"min.insync.replicas\": "
+                           "\"2\"}}",
+                 .expected = "32-"},
+                {"the same minimum in a known cluster of 0.8", 3, .claims = CLAIM(WITH_DATA),
+                 .status = RUN, .view = "{\"configs\": {\"0\": {\"min.insync.replicas\": \"2\"}}}",
+                 .expected = "---"},
         };
 
         check_all(cases, MR_ELEMENTS(cases));
@@ -109,7 +119,12 @@ static void only_a_cluster_that_began_empty_is_new(void **state _unused_) {
 
 static void the_minimum_rises_only_when_every_topic_has_three_replicas(void **state _unused_) {
         static const Case cases[] = {
-                {"no view", 3, .nodes = THREE_NODES(MARKED), .status = RUN, .expected = "31-"},
+                {"no view", 3, .nodes = THREE_NODES(MARKED),
+                 .status = "{\"clusterId\": \"A\", \"defaultConfig\": {\"min.insync.replicas\": "
+                           "\"1\"}}",
+                 .expected = "31-"},
+                {"no view and no record", 3, .nodes = THREE_NODES(MARKED), .status = RUN,
+                 .expected = "32-"},
                 {"a short topic", 3, .nodes = THREE_NODES(MARKED), .status = RUN,
                  .view = VIEW(", \"below_three\": 1"), .expected = "31-"},
                 {"a replica that lags", 3, .nodes = THREE_NODES(MARKED), .status = RUN,

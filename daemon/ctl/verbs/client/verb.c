@@ -81,7 +81,7 @@ static int store_as_owner(Ctl *ctl, const Request *request, Client *client) {
         }
         if (pid < 0)
                 return ctl_fail_text(ctl, "cannot start a process: %s", strerror(errno));
-        const int code = process_wait(pid);
+        const int code = mr_process_wait(pid);
         return code < 0 ? CTL_FAILED : code;
 }
 

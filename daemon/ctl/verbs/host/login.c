@@ -58,7 +58,7 @@ static int child_run(const Login *login, const char *const *words, int input, Mr
         for (size_t i = 0; i < WORDS_MAX && words[i]; i++)
                 memcpy(&argv[i], &words[i], sizeof(char *));
         (void) fflush(NULL);
-        int r = process_run(
+        int r = mr_process_run(
                 (Process){argv, .input = input >= 0 ? input : PROCESS_DISCARD,
                           .output = login->output > 0 ? login->output : PROCESS_CAPTURE},
                 out);

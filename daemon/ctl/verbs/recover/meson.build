@@ -10,5 +10,5 @@ ctl_sources += files(
   'wait.c',
 )
 
-ctl_sources += custom_target('recovery-script.c', input: ['script.awk', '../../../packaging/ssh/millrace-recover'], output: 'recovery-script.c',
+ctl_sources += custom_target('recovery-script.c', input: ['script.awk', '../../../../packaging/ssh/millrace-recover'], output: 'recovery-script.c',
   capture: true, command: ['awk', '-f', '@INPUT0@', '@INPUT1@'])

@@ -121,5 +121,5 @@ check "the daemon keeps running after a failed reload" same "$daemon" "$(h1 syst
 sed -i 's/: soon$/: 5/' "$etc/millraced.yaml"
 check "the daemon reloads a short grace time" h1 systemctl reload millraced
 move_out topic
-check "a topic whose file is removed is deleted after the short grace time" eval 'goes kafkatopic/orders && partitions_get orders length 0'
+check "a topic whose file is removed is deleted after the short grace time" eval 'partitions_get orders length 0 90 && goes kafkatopic/orders'
 check "a running grace time is not shortened by the new setting" prints "$password" secret bob password

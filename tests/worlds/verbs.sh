@@ -82,7 +82,7 @@ topic() { # NAME PARTITIONS REPLICAS [OPTIONS]
         apply resource KafkaTopic "$1" "partitions: $2, replicas: $3, config: {${4:-}}"
 }
 new_topic() { topic "$@" && wait_for 60 "the topic $1" is_resource_ready "kafkatopic/$1"; } # as topic
-delete_topics() { res delete kafkatopic "$@" --timeout 240s; } # NAME...
+delete_topics() { annotate kafkatopic "$@" millrace.io/confirm-deletion=true && res delete kafkatopic "$@" --timeout 240s; } # NAME...
 throttle() { annotate kafka my-cluster "millrace.io/replication-throttle=$1"; } # RATE
 
 # --- nodes

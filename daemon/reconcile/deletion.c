@@ -130,6 +130,13 @@ static const char *is_all_gone(const DeletionFacts *facts, MrArena *arena _unuse
         return facts->is_system_empty ? "all others are missing too" : NULL;
 }
 
+static const char *may_be_closing(const DeletionFacts *facts, MrArena *arena _unused_) {
+        return facts->has_data && mr_streq(facts->closing, "")
+                       ? "its namespace may be going too, which the daemon can check only with the "
+                         "right to create such a resource"
+                       : NULL;
+}
+
 static const char *is_in_use(const DeletionFacts *facts, MrArena *arena _unused_) {
         return facts->has_data && (mr_tree_get_bool(facts->usage, "written", false) ||
                                    mr_tree_size(mr_tree_get(facts->usage, "groups")) > 0)
@@ -162,6 +169,7 @@ static const Cause causes[] = {
         {"Doubt", is_doubted, "it was not as the resource had recorded it"},
         {"Many", is_one_of_many, "many resources were deleted at once"},
         {"AllGone", is_all_gone, "all others were missing too"},
+        {"NoRight", may_be_closing, "its namespace could not be checked"},
         {"InUse", is_in_use, "it was in use", .passes = true},
         {"Unchecked", is_unchecked, "its use could not be checked", .passes = true},
 };
@@ -203,7 +211,7 @@ DeletionVerdict deletion_judge(const DeletionFacts *facts, MrArena *arena) {
                 mr_buf_printf(&clauses, "%s%s", clauses.size > 0 ? ", and " : "",
                               clause ?: cause->former);
         }
-        if (facts->closing && (asks || facts->has_data))
+        if (!mr_is_empty(facts->closing) && (asks || facts->has_data))
                 return (DeletionVerdict){DELETION_KEEPS, facts->closing};
         const char *why = mr_arena_strdup(arena, clauses.data);
         if (!asks)

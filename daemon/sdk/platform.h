@@ -289,7 +289,7 @@ struct MrPlatformOps {
         int (*record)(MrPlatform *platform, const MrTree *resource);
         /* May be NULL. Whether all resources of a kind in a namespace are being deleted, with the
          * namespace or with the kind. Returns false until it has an answer from after `since_usec`,
-         * by the monotonic clock. Then `ret` is a static clause that says which, or NULL. */
+         * by the monotonic clock. Then `ret` is a static clause, NULL, or "" if it is denied. */
         bool (*find_closing)(MrPlatform *platform, const char *kind, const char *ns,
                              uint64_t since_usec, const char **ret);
 };

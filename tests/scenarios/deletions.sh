@@ -31,8 +31,8 @@ create_topics() {
         local name
         annotate kafka my-cluster millrace.io/namespaces=shop || return
         on_hosts || kubectl create namespace shop || return
-        { for name in read written kept t{1..6}; do in_namespace default "$name"; done && in_namespace shop carts; } | res apply -f - || return
-        for name in read kept carts t{1..6}; do fill "$name" 10 || return; done
+        { for name in read written kept t{1..6}; do in_namespace default "$name"; done && in_namespace shop carts && in_namespace shop lists; } | res apply -f - || return
+        for name in read kept carts lists t{1..6}; do fill "$name" 10 || return; done
 }
 
 test_old_file() {
@@ -45,9 +45,9 @@ test_old_file() {
 }
 
 make_by_hand() {
-        kafka_tool kafka.admin.ConfigCommand --bootstrap-server "$bootstrap" --alter --entity-type users --entity-name legacy \
+        kafka_tool kafka.admin.ConfigCommand --alter --entity-type users --entity-name legacy \
                 --add-config 'SCRAM-SHA-512=[password=by-hand]' &&
-                kafka_tool org.apache.kafka.tools.AclCommand --bootstrap-server "$bootstrap" --add --allow-principal User:legacy --producer --topic orders &&
+                kafka_tool org.apache.kafka.tools.AclCommand --add --allow-principal User:legacy --producer --topic orders &&
                 application_set by-hand "bootstrap.servers=$scram" security.protocol=SASL_PLAINTEXT sasl.mechanism=SCRAM-SHA-512 \
                         'sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="legacy" password="by-hand";'
 }
@@ -111,9 +111,20 @@ test_fifth() {
 is_told() { kubectl get events -o json | jq -e --arg topic "topic $1 " 'any(.items[]; .reason == "NotDeleted" and .involvedObject.kind == "Kafka" and
         (.message | contains($topic)))'; } # TOPIC
 
+may_create() { # true|false
+        kubectl get clusterroles -o json | jq --argjson may "$1" '.items |= map(select(.metadata.name == "millrace") |
+                (.rules[] | select(.resources == ["kafkatopics"]) | .verbs) |= . - ["create"] + if $may then ["create"] else [] end)' |
+                kubectl replace -f -
+}
+
 test_namespace_and_crd() {
+        must "the daemon may no longer create topics" may_create false
+        kubectl -n shop delete kafkatopic lists --wait=false >/dev/null
+        check "a deletion asks if the daemon cannot check its namespace" wait_for 60 "an approval" eval \
+                'kubectl -n shop get kafkatopic lists -o jsonpath={.status.approvals} | contains "right to create"'
+        must "the daemon may create topics again" may_create true
         check "a namespace with a topic is deleted without a person" kubectl delete namespace shop --timeout=120s
-        check "its topic stays, and the Kafka has an event that names it" eval 'holds carts 10 && wait_for 30 "the event" is_told carts'
+        check "its topic stays, and the Kafka has an event that names it" eval 'holds carts 10 && holds lists 10 && wait_for 30 "the event" is_told carts'
         check "the CRD of topics is deleted without a person" kubectl delete crd kafkatopics.kafka.strimzi.io --timeout=120s
         check "topics with messages outlive their CRD" eval 'holds kept 10 && holds t6 10 && wait_for 30 "the event" is_told kept'
         check "the daemon has never crashed" daemon_never_crashed

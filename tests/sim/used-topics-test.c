@@ -85,6 +85,18 @@ static void a_check_that_fails_counts_as_use(void **state) {
         assert_has(loss_of(sim, 0), "a partition has no leader");
 }
 
+static void a_topic_that_proves_empty_no_longer_counts(void **state) {
+        Sim *sim = *state;
+
+        create(sim, 60, "{error: a partition has no leader}");
+        for (int i = 0; i < 6; i++) {
+                delete_topic(sim, i, 20);
+                use(sim, i, "{messages: 0}");
+                sim_run(sim, 20 * SIM_SEC);
+                assert_false(exists(sim, i));
+        }
+}
+
 static void the_fifth_in_ten_minutes_asks_whatever_the_pace(void **state) {
         Sim *sim = *state;
 
@@ -263,6 +275,7 @@ int main(void) {
                 TENANT_TEST(a_topic_goes_when_its_clients_have_left),
                 TENANT_TEST(five_minutes_of_use_need_an_approval_even_after_a_restart),
                 TENANT_TEST(a_check_that_fails_counts_as_use),
+                TENANT_TEST(a_topic_that_proves_empty_no_longer_counts),
                 TENANT_TEST(the_fifth_in_ten_minutes_asks_whatever_the_pace),
                 TENANT_TEST(those_still_pending_ask_with_the_fifth),
                 TENANT_TEST(empty_and_confirmed_topics_do_not_count),

@@ -78,8 +78,7 @@ int deletions_answer(Ctl *ctl, DeletionAnswer answer) {
         if (r >= 0 && (!waiting || !mr_streq(token_of(waiting, digest), options->arguments[1])))
                 r = mr_fail(&err, MR_INVALID, NULL,
                             "the token is not that of the deletions that wait now in the namespace "
-                            "%s, so "
-                            "nothing was changed; see 'millctl list approvals'",
+                            "%s, so nothing was changed; see 'millctl list approvals'",
                             api_namespace(ctl));
         for (size_t i = 0; r >= 0 && i < mr_tree_size(waiting); i++) {
                 const MrTree *entry = mr_tree_at(waiting, i);

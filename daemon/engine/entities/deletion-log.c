@@ -155,10 +155,13 @@ void tenant_count_deletion(Tenant *tenant, DeletionFacts *facts) {
         }
         system->bursts = system->bursts ?: mr_tree_new_map();
         facts->count = enter(system, system->bursts, scope, resource, &living);
+        id_of(resource, id);
+        /* It has counted while its size was unknown. */
+        if (!facts->has_data && mr_tree_get(mr_tree_get(log_of(system), scope), id))
+                tenant_uncount_deletion(tenant);
         if (!facts->has_data)
                 return;
         facts->n_with_data = enter(system, log_of(system), scope, resource, NULL).n;
-        id_of(resource, id);
         facts->waited_sec =
                 age_of(mr_tree_get(mr_tree_get(log_of(system), scope), id), now_realtime_sec());
 }

@@ -123,7 +123,7 @@ static const char *delay_text(const DeletionFacts *facts, const char *why, MrAre
 /* Its next pass sees no entity, and ends the deletion. */
 static const char *keep(Tenant *tenant, const DeletionFacts *facts, const char *why, Plan *plan) {
         const char *text =
-                mr_arena_strf(plan_arena(plan), "%s stays in the cluster: %s was deleted while %s",
+                mr_arena_strf(plan_arena(plan), "%s stays in the cluster: %s is gone because %s",
                               facts->entities, tenant->tracked->key, why);
 
         emitter_warning(tenant->tenants->emitter, tenant->system->cluster ?: tenant->tracked,
@@ -167,8 +167,9 @@ static const char *judge(Tenant *tenant, const Desire *desire, const MrFacts *al
         facts.is_system_empty =
                 !tenant->is_deleted &&
                 !has_ordinary_entity(&tenant->system->inventory, tenant->entries[0]->kind);
-        const bool knows_closing = find_closing(tenant, &facts);
+        bool knows_closing = find_closing(tenant, &facts);
         const DeletionVerdict verdict = deletion_judge(&facts, plan_arena(plan));
+        knows_closing |= verdict.fate == DELETION_GOES && !facts.has_data;
         if (verdict.fate == DELETION_KEEPS)
                 return keep(tenant, &facts, verdict.why, plan);
         if (!knows_closing)
@@ -188,9 +189,8 @@ static const char *judge(Tenant *tenant, const Desire *desire, const MrFacts *al
         return knows_closing ? NULL
                              : delay(tenant, plan, "Deleting",
                                      "the deletion waits until the API server tells whether its "
-                                     "namespace or "
-                                     "its CRD is being deleted; the annotation " ANNOTATION_CONFIRM
-                                     " answers instead",
+                                     "namespace or its CRD is being deleted; the "
+                                     "annotation " ANNOTATION_CONFIRM " answers instead",
                                      PAUSE_USEC);
 }
 

@@ -10,11 +10,18 @@
 /* Other reads and writes wait meanwhile. */
 #define TIMEOUT_USEC (5 * UINT64_C(1000000))
 
+/* The survey would report the error of one topic for all. */
 static void on_metadata(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaEntities *operation = job->owner;
 
-        if (!entities_kind_failed(job, answer->err))
-                mr_tree_set(operation->notes, "metadata", mr_tree_copy(answer->response));
+        if (entities_kind_failed(job, answer->err))
+                return;
+        MrTree *topics = mr_tree_get(
+                mr_tree_set(operation->notes, "metadata", mr_tree_copy(answer->response)),
+                "topics");
+        for (size_t i = mr_tree_size(topics); i-- > 0;)
+                if (kafka_error_code(mr_tree_at(topics, i)) != 0)
+                        mr_tree_remove_at(topics, i);
 }
 
 static void ask_metadata(KafkaJob *job) {
@@ -46,18 +53,22 @@ static bool add_offsets(const MrTree *survey, const char *name, MrTree *usage) {
         _cleanup_(mr_tree_freep) MrTree *partitions =
                 kafka_layout_partitions(mr_tree_get(mr_tree_get(survey, "topics"), name));
         const MrTree *recent = mr_tree_get(mr_tree_get(survey, "at_time"), name);
+        const int64_t latest_ms = (now_realtime_sec() + MR_USAGE_SEC) * 1000;
 
         MR_TREE_EACH (partition, partitions) {
                 const int64_t index = mr_tree_get_int(partition, "partition_index", 0),
                               oldest = kafka_survey_number(survey, "oldest", name, index),
                               newest = kafka_survey_number(survey, "newest", name, index);
-                if (oldest < 0 || newest < 0 || !mr_tree_get(recent, NUMBER_KEY(index))) {
+                if (oldest < 0 || newest < 0 ||
+                    (newest > oldest && !mr_tree_get(recent, NUMBER_KEY(index)))) {
                         mr_tree_remove(usage, "messages");
                         return false;
                 }
                 tree_increase(usage, "messages", newest > oldest ? newest - oldest : 0);
                 tree_increase(usage, "end", newest);
-                if (kafka_survey_number(survey, "at_time", name, index) >= 0)
+                /* A timestamp in the future says nothing about the time of the write. */
+                if (kafka_survey_number(survey, "at_time", name, index) >= 0 &&
+                    kafka_survey_number(survey, "times", name, index) < latest_ms)
                         mr_tree_set_bool(usage, "written", true);
         }
         return mr_tree_size(partitions) > 0;
@@ -67,16 +78,17 @@ static void on_survey(void *userdata, MrTree *take_result) {
         KafkaEntities *operation = userdata;
         const MrTree *survey = mr_tree_set(operation->notes, "survey", take_result),
                      *groups = mr_tree_get(survey, "groups");
-        const char *problem = mr_tree_key(mr_tree_get(survey, "problems"), 0),
-                   *of_groups = mr_tree_get_string(survey, "groups_problem");
+        const char *of_groups = mr_tree_get_string(survey, "groups_problem");
 
         operation->survey = kafka_survey_free(operation->survey);
         for (size_t i = 0; i < mr_tree_size(operation->names); i++) {
                 const char *name = mr_tree_key(operation->names, i);
                 MrTree *usage = mr_tree_need_map(operation->found, name);
-                mr_tree_set_string(usage, "error",
-                                   add_offsets(survey, name, usage) ? of_groups
-                                                                    : problem ?: "a partition has no leader");
+                mr_tree_set_string(
+                        usage, "error",
+                        add_offsets(survey, name, usage)
+                                ? of_groups
+                                : "its offsets cannot be read, as when a partition has no leader");
                 MR_TREE_EACH (group, groups)
                         if (reads(group, name))
                                 mr_tree_set(mr_tree_need_map(usage, "groups"),

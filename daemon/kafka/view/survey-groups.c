@@ -108,6 +108,8 @@ static void on_members(KafkaJob *job, const KafkaAnswer *answer) {
                 MrTree *group = group_of(job->owner, described);
                 if (!group)
                         continue;
+                /* It may have begun to rebalance since it was listed. */
+                tree_carry(group, "state", described, "group_state");
                 mr_tree_need_list(group, "members");
                 MR_TREE_EACH_IN (member, described, "members")
                         add_member(job->owner, group, described, member);

@@ -47,7 +47,8 @@ rules:
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkarebalances, kafkas, kafkausers]
   verbs: [patch]
-# Two-way sync: a KafkaTopic follows its topic in Kafka. Its finalizer needs patch even without that.
+# Two-way sync: a KafkaTopic follows its topic in Kafka. Even without that, its finalizer needs patch, and
+# a dry run of create tells whether a topic goes with its namespace.
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkatopics]
   verbs: [create, patch, delete]

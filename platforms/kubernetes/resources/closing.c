@@ -21,7 +21,18 @@ typedef struct Closing {
 } Closing;
 
 /* Only the message tells the refusal for a CRD from a missing right. Older servers answer it with
- * 405, and newer ones with 403. */
+ * 405, and newer ones with 403. A deleted namespace may take the daemon's RoleBinding along. */
+static const char *why_refused(int r, const char *message) {
+        if (r == -ENOENT)
+                return "its namespace or its CRD was deleted";
+        if (strstr(message, "is being terminated"))
+                return "its namespace is being deleted";
+        if (strstr(message, "custom resource definition is terminating"))
+                return "its CRD is being deleted";
+        return strstr(message, "cannot create resource") ? "" : NULL;
+}
+
+/* Webhooks are called after both checks, so one that is down answers too. */
 static void on_answer(void *userdata, int r, const MrError *err, unsigned status,
                       MrTree *take_answer) {
         Closing *closing = userdata;
@@ -29,13 +40,11 @@ static void on_answer(void *userdata, int r, const MrError *err, unsigned status
 
         mr_tree_free(take_answer);
         closing->request = NULL;
-        if (r < 0 && r != -ENOENT && (err->kind == MR_TRANSIENT || status == 401))
+        if (r < 0 && r != -ENOENT && (err->kind == MR_TRANSIENT || status == 401) &&
+            !strstr(message, "failed calling webhook"))
                 return;
         closing->answered_usec = closing->sent_usec;
-        closing->why = strstr(message, "is being terminated") ? "its namespace is being deleted"
-                       : strstr(message, "custom resource definition is terminating")
-                               ? "its CRD is being deleted"
-                               : NULL;
+        closing->why = why_refused(r, message);
 }
 
 static void ask(const Followed *kind, Closing *closing) {

@@ -17,6 +17,7 @@ approve() { as_user approve "${1%/*}" "${1#*/}" "$(field "$1" '.status.approvals
 answer_all() { as_user "$1" deletions "$(as_user list approvals | sed -n "s/.* $1 -n default deletions //p")"; } # approve|decline
 gets_answer() { wait_for 20 "the answer" prints "$2" applications_ask send "$1" orders; }                       # APPLICATION OUTCOME
 dry_run() { as_user delete kafkatopic "$1" --dry-run 2>&1; } # TOPIC
+is_in_use() { gets "kafkatopic/$1" "any(.status.conditions[]; .reason == \"InUse\" and (.message | contains(\"$2\")))"; } # TOPIC WORDS
 is_idle() { dry_run "$1" | grep "10 messages" | grep -v "written in the last minute"; }                   # TOPIC
 
 reader_start() { # TOPIC
@@ -85,8 +86,8 @@ test_use() {
         must "the other topics have been idle for a minute" wait_for 90 "the minute" is_idle t6
         check "a dry run names the size and the group" eval 'dry_run read | grep "10 messages, .*read by the group shop"'
         res delete kafkatopic read written "$no_wait" >/dev/null
-        check "the deletion of a topic that a group reads waits" unready kafkatopic/read "read by the group shop"
-        check "the deletion of a topic that is written waits" unready kafkatopic/written "written in the last minute"
+        check "the deletion of a topic that a group reads waits" is_in_use read "read by the group shop"
+        check "the deletion of a topic that is written waits" is_in_use written "written in the last minute"
         check "both topics still work" eval 'holds read 10 && load_goes_on'
         reader_stop
         check "a topic goes by itself when its group has left" eval 'goes kafkatopic/read && partitions_get read length 0'

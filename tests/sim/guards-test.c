@@ -190,6 +190,23 @@ static void approve_deletion(Sim *sim) {
         (void) sim_approve(sim, TOPIC, "t", "DeleteInCluster");
 }
 
+/* A host knows the foreign Secret at once. scenarios/deletions.sh has one that only the API server
+ * knows. */
+static void take_a_users_secret_name(Sim *sim) {
+        sim_put_entity(sim, "ACL", "User:ann", tree_of("rules: []"));
+        sim_apply(sim, "{apiVersion: v1, kind: Secret, metadata: {name: ann}, stringData: {a: b}}");
+        put(sim, USER, "ann", SCRAM ACLS("{resource: {type: topic, name: t}, operations: [Read]}"));
+}
+
+static void free_the_name(Sim *sim) {
+        if (*stored(sim, "Secret", "ann", "metadata.name"))
+                (void) store_delete(sim->store, "Secret", "default", "ann", NULL);
+}
+
+static bool has_granted(Sim *sim) {
+        return strstr(in_kafka(sim, "ACL", "User:ann", "rules"), "Read");
+}
+
 static void create_with_a_late_broker(Sim *sim) {
         sim_need_node(sim, "c-kafka-1", "kafka")->is_broken = true;
         sim_apply(sim, SPEC("512m") "  entityOperator: {topicOperator: {}}\n");
@@ -251,6 +268,7 @@ static const Held cases[] = {
         {"pruning", CLUSTER, add_strays, has_pruned, approve_pruning},
         {"teams", CLUSTER, tighten_a_team, has_revoked, approve_excess},
         {"deletions", TOPIC, "t", delete_an_imported_topic, lacks_the_topic, approve_deletion},
+        {"secret first", USER, "ann", take_a_users_secret_name, has_granted, free_the_name},
         {"new cluster", TOPIC, "t", create_with_a_late_broker, has_the_topic, mend_the_broker,
          .is_new = true},
 };

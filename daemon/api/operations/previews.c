@@ -24,7 +24,8 @@ static bool has_resource(const MrTree *resources, const char *kind, const char *
         return false;
 }
 
-/* A resource that is absent, or cannot be deleted here, loses nothing. */
+/* A resource that is absent, or comes from a file, loses nothing. kubectl can delete one that an
+ * API server keeps. */
 static void add_deleted(Store *store, const MrTree *item, MrTree *resources) {
         const char *kind = mr_tree_get_string(item, "kind"), *name = api_metadata(item, "name");
         _cleanup_resource_ StoreResource stored = {};
@@ -36,7 +37,7 @@ static void add_deleted(Store *store, const MrTree *item, MrTree *resources) {
         store_rehearse(store, true);
         int r = store_delete(store, kind, stored.ns, name, NULL);
         store_rehearse(store, false);
-        if (r < 0)
+        if (r < 0 && r != -EREMOTE)
                 return;
         time_text(now_realtime_sec(), now);
         mr_tree_set_string(mr_tree_need_map(stored.tree, "metadata"), "deletionTimestamp", now);

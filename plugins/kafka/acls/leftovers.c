@@ -11,33 +11,32 @@
 #include "plugins/kafka/policy/policy.h"
 #include "sdk/stored.h"
 
-#define RECORD_KEY "acls" /* in EFFECT_RECORD */
-#define REMOVED_KEY "toRemove"
 /* The names for the warning. It is empty from the start of the change until they are known. */
 #define UNASKED_KEY "withoutResource"
 /* An API server stores about 1.5 MB for a resource. The warning names what does not fit. */
 #define RECORD_MAX ((size_t) 512 * 1024)
 
 const MrTree *leftovers_record(const KafkaCluster *cluster) {
-        return mr_tree_find(mr_resource_status(cluster->resource), EFFECT_RECORD "." RECORD_KEY,
+        return mr_tree_find(mr_resource_status(cluster->resource), EFFECT_RECORD "." ACLS_RECORD,
                             false);
 }
 
 static MrTree *need_record(MrDesired *out) {
-        return mr_tree_need_map(mr_tree_need_map(out->status, EFFECT_RECORD), RECORD_KEY);
+        return mr_tree_need_map(mr_tree_need_map(out->status, EFFECT_RECORD), ACLS_RECORD);
 }
 
 bool leftovers_have(const KafkaCluster *cluster, const char *principal) {
-        return mr_tree_has_string(mr_tree_get(leftovers_record(cluster), REMOVED_KEY), principal);
+        return mr_tree_has_string(mr_tree_get(leftovers_record(cluster), ACLS_TO_REMOVE),
+                                  principal);
 }
 
 void leftovers_add(const KafkaCluster *cluster, const char *principal, MrDesired *out) {
-        mr_tree_append(mr_tree_need_list(need_record(out), REMOVED_KEY),
+        mr_tree_append(mr_tree_need_list(need_record(out), ACLS_TO_REMOVE),
                        mr_tree_new_string(mr_parts_literal(cluster->parts, principal)));
 }
 
 static MrTree *last_removed(const KafkaCluster *cluster) {
-        const MrTree *list = mr_tree_get(leftovers_record(cluster), REMOVED_KEY);
+        const MrTree *list = mr_tree_get(leftovers_record(cluster), ACLS_TO_REMOVE);
         MrTree *set = mr_parts_own(cluster->parts, mr_tree_new_map());
 
         for (size_t i = 0; i < mr_tree_size(list); i++)
@@ -158,7 +157,7 @@ MrTree *leftovers_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *no
                         out->recheck_sec = 1;
         }
         name_unasked(cluster, listed, removed, out);
-        if (rollout->can_store && mr_tree_find(out->status, EFFECT_RECORD "." RECORD_KEY, false)) {
+        if (rollout->can_store && mr_tree_find(out->status, EFFECT_RECORD "." ACLS_RECORD, false)) {
                 notes->watched_kind = ACL_ENTITY;
                 notes->watched = removed;
         }

@@ -87,3 +87,7 @@ extern const char *const acl_states[_ACLS_MAX];
 void acl_set_add(MrTree *set, MrTree *take_entry);
 /* One entry in words. The caller frees it. */
 char *user_acl_words(const MrTree *entry);
+
+/* In the cluster's EFFECT_RECORD, the list of principals whose ACLs should have gone. */
+#define ACLS_RECORD "acls"
+#define ACLS_TO_REMOVE "toRemove"

@@ -6,6 +6,7 @@
 #include "internal/assumed.h"
 #include "internal/tenant-notes.h"
 #include "internal/tenants.h"
+#include "plugins/common/effect.h"
 #include "plugins/kafka/options/authorizer.h"
 #include "sdk/approval.h"
 
@@ -26,6 +27,15 @@ static const MrTree *unmanaged(const User *user, size_t section) {
 static bool replaces_password(const User *user, const MrTree *found) {
         return found && !user->policy.team && !user_new_password_is_approved(user) &&
                !user_has_set_password(user, found) && user_has_new_password(user);
+}
+
+/* They were a deleted user's, and the cluster would remove them anyway; see acls/leftovers.c. */
+static bool are_left_over(const User *user) {
+        return user->policy.kafka &&
+               mr_tree_has_string(mr_tree_find(mr_resource_status(user->policy.kafka),
+                                               EFFECT_RECORD "." ACLS_RECORD "." ACLS_TO_REMOVE,
+                                               false),
+                                  user_principal(user));
 }
 
 static const char *ask(const User *user, bool replaces, const char *rules) {
@@ -62,8 +72,9 @@ bool user_awaits_first_sync(const User *user) {
             mr_streq(mr_pairs_get(&user->resource->annotations, FIRST_SYNC_ANNOTATION), "true"))
                 return false;
         const bool replaces = replaces_password(user, password);
-        const char *rules = acls && !user_why_no_acls(user) ? user_rules_beyond_spec(user, acls)
-                                                            : NULL,
+        const char *rules = acls && !user_why_no_acls(user) && !are_left_over(user)
+                                    ? user_rules_beyond_spec(user, acls)
+                                    : NULL,
                    *waits = replaces || rules ? ask(user, replaces, rules) : NULL;
         mr_wait(user->out->parts,
                 (MrWait){MR_GATE_RESOURCE, NULL, "UnconfirmedChange", waits, MR_ENDS_BY_USER});

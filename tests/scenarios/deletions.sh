@@ -55,7 +55,7 @@ make_by_hand() {
 saved_secret() { res get secret "$1" -o json | jq '.metadata |= {name, labels}'; } # NAME
 
 test_user_made_by_hand() {
-        local spec
+        local spec revision
         spec="authentication: {type: scram-sha-512}, $(may Write)"
         must "a user is made with Kafka's tools" eval 'make_by_hand && gets_answer by-hand accepted'
         write KafkaUser legacy "$spec" >/dev/null
@@ -74,11 +74,13 @@ test_user_made_by_hand() {
                 application_with_password legacy "$scram" && gets_answer legacy accepted && gets_answer by-hand locked-out'
         on_hosts && return
         saved_secret legacy >"$scratch/saved.json"
-        must "a deleted Secret gets a new password" eval 'res delete secret legacy && gets_answer legacy locked-out && ready kafkauser/legacy'
+        revision=$(field kafkauser/legacy '.status.scramRevision | tojson')
+        must "a deleted Secret gets a new password" eval 'res delete secret legacy &&
+                gets kafkauser/legacy ".status.scramRevision | . != null and . != $revision" && gets_answer legacy locked-out'
         res apply -f "$scratch/saved.json" >/dev/null
         check "a Secret that is put back asks before its password counts" eval 'asks kafkauser/legacy "may be one that was revoked" && gets_answer legacy locked-out'
         check "that Secret is not overwritten" same "$(jq .data.password "$scratch/saved.json")" "$(saved_secret legacy | jq .data.password)"
-        check "an approval takes its password" eval 'approve kafkauser/legacy && gets_answer legacy accepted'
+        check "an approval takes its password" eval 'approve kafkauser/legacy && ready kafkauser/legacy && gets_answer legacy accepted'
 }
 
 test_use() {

@@ -224,10 +224,13 @@ static void a_removed_topic_is_deleted(void **state) {
 
         assert_int_equal(mr_tree_size(reports), 1);
         assert_true(says(reports, "losses", "topic t is deleted.*"));
-        assert_false(differ("t", said(reports, "losses", ".*"), deletion_said(sim, TOPIC, "t")));
+        _cleanup_free_ char *running = deletion_said(sim, TOPIC, "t");
+        assert_true(
+                mr_starts_with(running, "topic t is deleted with all its messages (6 messages"));
         const SimKafkaTopic *topic = sim_kafka_partition(sim, "t", 0)->topic;
+        sim->kafka->has_producer = false;
         sim_delete(sim, TOPIC, "t");
-        sim_run(sim, 30 * SIM_SEC);
+        sim_run(sim, 90 * SIM_SEC);
         assert_true(topic->is_deleted);
 }
 

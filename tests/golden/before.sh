@@ -162,7 +162,8 @@ cluster >new.yaml
 verdict "a topic is deleted although only the new files have its cluster" "$(gives 0 '^loss +topic t' --before old.yaml -f new.yaml)"
 verdict "a cluster that the old files only name is unknown" "$(gives 0 '^unknown .*lack its spec' --before old.yaml -f new.yaml)"
 { cluster; for i in {1..1000}; do topic "t$i" 'partitions: 3, replicas: 3'; done; } >old.yaml
-platform=hosts edit "a mass deletion needs an approval" '/name: t[12]/d' 1 '^approval .*many resources'
+platform=hosts edit "a mass deletion needs an approval" '/name: t[12]/d' 1 '^approval .*five or more with messages'
+platform=hosts edit "so do five topics among a thousand" '/name: t[1-5],/d' 1 '^approval .*five or more with messages'
 
 { cluster '' 'millrace.io/namespaces: "team-*"' | sed 's/metadata: {/&namespace: kafka, /'; topic t 'replicas: 3' 'namespace: team-a'; } >old.yaml
 edit "a topic of another namespace has the defaults of its cluster" '/name: t,/s|spec: {|&config: {min.insync.replicas: 1}, |' 1 '^loss .*from 2 to 1'

@@ -54,9 +54,9 @@ check "the target has each message that the source acknowledged" copies_load
 check "the group resumes in the target at its position in the source" prints 101 kcat -q -c 1 -G readers a.orders
 if on_hosts; then
         # A transform that needs a structure fails on each message. The second restart comes two minutes after the first.
-        must "a mirror gets a transform that fails" eval 'apply mirror by_mtls "$failing" && wait_for 60 "the transform" has_logged 1 "TransformationChain{.*ExtractField" &&
-                produce orders 102 102'
-        check "a failed connector of a mirror restarts more than once" wait_for 240 "three failures" has_logged 3 "Task threw an uncaught and unrecoverable"
+        must "a mirror gets a transform that fails" eval 'apply mirror by_mtls "$failing" &&
+                wait_for 60 "the transform" has_logged 1 "TransformationChain{.*ExtractField" && produce orders 102 102'
+        check "a failed connector of a mirror restarts more than once" wait_for 60 "three failures" has_logged 3 "MirrorSourceConnector-0.*Task threw an uncaught"
         check "the status counts its restarts" gets kafkamirrormaker2/m 'any(.status.autoRestartStatuses[]; .count == 2)'
 fi
 must "MirrorMaker 2 is deleted" res delete kafkamirrormaker2 m

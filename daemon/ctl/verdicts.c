@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "ctl/ctl-api.h"
+#include "internal/tenants.h"
 #include "sdk/str.h"
 #include "sdk/tenant.h"
 #include "sdk/verdict.h"
@@ -31,6 +32,11 @@ const char *verdicts_state(Ctl *ctl, const MrKind *kind, const MrTree *status, M
 
         if (mr_kind_has_verdict(kind))
                 return mr_tree_get_string(mr_tree_get(status, MR_VERDICT_KEY), "state");
+        const char *reason = mr_tree_find_string(status, "conditions[Ready].reason");
+        if (mr_streq(reason, MR_IN_USE))
+                return "Deleting";
+        if (mr_streq(reason, MR_UNCONFIRMED_DELETION))
+                return mr_verdict_name(MR_VERDICT_WAITING_FOR_YOU);
         /* Without an id, the topic is not in Kafka. */
         if (!cluster || !topic || !mr_tree_get(status, "topicId"))
                 return NULL;

@@ -185,14 +185,13 @@ static MrApproval approval_of(const DeletionFacts *facts, const char *names, con
                         MR_DELETE_RESOURCE, facts->resource->name,
                         .loss = "it is missing in the cluster, which may have lost data, so the "
                                 "resource would be deleted; a change of its spec creates it again"};
-        return (MrApproval){
-                MR_DELETE_IN_CLUSTER, facts->resource->name, names,
-                mr_arena_strf(
-                        arena,
-                        "%s%s%s%s would be deleted, and %s; the annotation " ANNOTATION_CONFIRM
-                        "=false leaves the cluster unchanged",
-                        facts->entities, usage ? " (" : "", usage ?: "", usage ? ")" : "", why),
-                .causes = names};
+        return (MrApproval){MR_DELETE_IN_CLUSTER, facts->resource->name, names,
+                            mr_arena_strf(arena,
+                                          "%s%s%s%s would be deleted, and %s (to keep it, set the "
+                                          "annotation " ANNOTATION_CONFIRM "=false)",
+                                          facts->entities, usage ? " (" : "", usage ?: "",
+                                          usage ? ")" : "", why),
+                            .causes = names};
 }
 
 /* Nobody may be left to answer for a namespace that is deleted. */

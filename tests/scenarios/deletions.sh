@@ -90,6 +90,7 @@ test_use() {
         res delete kafkatopic read written "$no_wait" >/dev/null
         check "the deletion of a topic that a group reads waits" is_in_use read "read by the group shop"
         check "the deletion of a topic that is written waits" is_in_use written "written in the last minute"
+        check "the list of topics shows that" eval 'as_user get kafkatopic read | grep Deleting'
         check "both topics still work" eval 'holds read 10 && load_goes_on'
         reader_stop
         check "a topic goes by itself when its group has left" eval 'goes kafkatopic/read && partitions_get read length 0'
@@ -101,7 +102,7 @@ test_fifth() {
         res delete kafkatopic t3 "$no_wait" >/dev/null
         check "the fifth needs an approval, also after a restart" asks kafkatopic/t3 "five or more with messages"
         check "one that was still pending needs it too, and shows both reasons" asks kafkatopic/written "within ten minutes, and it is in use"
-        check "one command declines both" eval 'answer_all decline && goes kafkatopic/t3 && goes kafkatopic/written && holds t3 10'
+        check "one command declines both" eval 'answer_all decline && wait_for 30 "the list" says "Nothing waits" as_user list approvals && holds t3 10'
         load_stop
         res delete kafkatopic t4 t5 "$no_wait" >/dev/null
         must "two more wait" eval 'asks kafkatopic/t4 "10 messages" && asks kafkatopic/t5 "10 messages"'

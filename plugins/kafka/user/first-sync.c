@@ -51,7 +51,7 @@ static const char *ask(const User *user, bool replaces, const char *rules) {
                         "FirstSync", user->name, what,
                         mr_arena_strf(
                                 user->arena,
-                                "the user exists in Kafka, and this resource would %s; to keep %s",
+                                "the user exists in Kafka, and this resource would %s (to keep %s)",
                                 what,
                                 !rules     ? "that, name it in spec.authentication.password"
                                 : replaces ? "them, add the rules to the spec, and name the "

@@ -77,21 +77,19 @@ bool closing_find(Followed *kind, const char *ns, uint64_t since_usec, const cha
         LIST_EACH (Closing, one, &kind->closings)
                 if (mr_streq(one->ns, ns))
                         closing = one;
-                else if (pace_now(kind->follow->event, CLOCK_MONOTONIC) >
-                         one->sent_usec + KEPT_USEC)
-                        closing_free(kind, one);
         if (!closing) {
                 closing = mr_calloc(1, sizeof(Closing) + strlen(ns) + 1);
                 memcpy(closing->ns, ns, strlen(ns));
                 list_append(&kind->closings, &closing->entry);
         }
-        *ret = closing->why;
-        if (closing->answered_usec >= since_usec)
-                return true;
-        *ret = NULL;
-        if (!closing->request)
+        const bool is_known = closing->answered_usec >= since_usec;
+        *ret = is_known ? closing->why : NULL;
+        if (!is_known && !closing->request)
                 ask(kind, closing);
-        return false;
+        LIST_EACH (Closing, one, &kind->closings)
+                if (pace_now(kind->follow->event, CLOCK_MONOTONIC) > one->sent_usec + KEPT_USEC)
+                        closing_free(kind, one);
+        return is_known;
 }
 
 void closings_done(Followed *kind) {

@@ -65,7 +65,9 @@ static void the_verdict_worsens_with_each_lost_broker(void **state _unused_) {
         _cleanup_slip_ Slip slip = cluster("hosts-jbod");
         _cleanup_buf_ MrBuf metrics = {};
 
-        slip_play(&slip, "delete KafkaTopic/pairs; down c-voters-3");
+        slip_play(&slip, "set KafkaTopic/pairs "
+                         "metadata.annotations[\"millrace.io/confirm-deletion\"]=\"true\"; "
+                         "delete KafkaTopic/pairs; down c-voters-3");
         assert_verdict(slip.sim, "RedundancyLost", "c-voters-3 is down");
         slip_play(&slip, "heal c-voters-3; down c-brokers-0");
         assert_verdict(slip.sim, "RedundancyLost", "1 partition of orders lacks a replica");

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A first day in the Cockpit page, on one host that begins without Kafka. The steps are in tests/console.
-# level: gate-hosts
+# level: gate-code
 # patience: 1200
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/browser.sh"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The fetcher as a unit on a real host: tarballs from paths and URLs, good and bad, and the class-data archive.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 
 base=/var/lib/millrace-dist

@@ -1,7 +1,7 @@
 #!/bin/bash
 # With root's consent, millrace-hostd takes nodes from hand-written units under a real systemd, and refuses what it must.
 # No JVM runs.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 

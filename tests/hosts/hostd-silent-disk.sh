@@ -1,7 +1,7 @@
 #!/bin/bash
 # hostd names a frozen file system, a hung device, and a file server on which even stat() hangs. It goes on serving the other disks,
 # and lets a node leave such a disk.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/loop-disks.sh"
 . "$(dirname "$0")/hostd-lib.sh"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # A slow deletion or mkfs does not keep a batch open, because no other cluster acts meanwhile. Both still come to their end.
 # Only a blank device is formatted.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Under a real systemd, a slow stop ends its batch and holds no other. No JVM runs.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 

@@ -2,7 +2,7 @@
 # What the package asks of systemd, journald and logind: a flood of logs, 'systemctl isolate', the power key's setting, and the order
 # of a boot and a shutdown. No JVM runs. The disk is a loop device, and its initiator a unit that is ordered as nbd's is.
 # Before systemd 255, the checks for needless repairs cannot fail.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 

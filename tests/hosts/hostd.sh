@@ -1,7 +1,7 @@
 #!/bin/bash
 # millrace-hostd on a real host: everything a daemon asks of it, and everything a hostile one may try.
 # MILLRACE_HOSTD and MILLRACE_LAUNCH name the programs under test.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 

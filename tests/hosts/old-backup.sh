@@ -1,7 +1,7 @@
 #!/bin/bash
 # An old backup is restored with the commands of restore.md. It shortens no retention, brings back no user or ACL, and removes
 # nothing newer. Only a consent makes it change Kafka.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/recovery.sh"
 

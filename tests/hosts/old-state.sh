@@ -1,7 +1,7 @@
 #!/bin/bash
 # The daemon's state comes back from a copy, first on a single host and then as a snapshot of a control host. The review opens,
 # messages stay, and a deleted user stays out. The standby keeps its newer copy, and takes over with the new key of a CA.
-# level: gate-hosts
+# level: gate-code
 . "$(dirname "$0")/../worlds/three-hosts.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 . "$(dirname "$0")/../stack/recovery.sh"

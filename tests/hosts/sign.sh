@@ -1,6 +1,6 @@
 #!/bin/bash
 # The method Sign of millrace-hostd, with real helpers of certmonger and real Vault, and the sandbox of their unit.
-# level: gate-hosts
+# level: gate-code
 export MILLRACE_START=no
 . "$(dirname "$0")/../worlds/one-host.sh"
 . "$(dirname "$0")/../stack/issuers.sh"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # An upgrade from each release before the last restarts no node, and keeps all that the release has stored.
 # MILLRACE_UPGRADE_FROM names other commits.
-# level: gate-hosts
+# level: gate-code
 # patience: 5400
 . "$(dirname "$0")/upgrade-lib.sh"
 

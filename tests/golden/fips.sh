@@ -7,6 +7,6 @@ provider=$(tests/stack/fips 2>"$scratch/log") || { cat "$scratch/log" >&2 && exi
 export OPENSSL_CONF=$provider/openssl.cnf OPENSSL_MODULES=$provider
 
 verdict "OpenSSL refuses MD5 in FIPS mode" "$(openssl md5 /dev/null 2>/dev/null)"
-for program in crypto_{issue,pkcs12,scram} ctl_backup_backup; do
+for program in crypto_{issue,pkcs12,scram} ctl_verbs_backup_backup; do
         verdict "$program passes in FIPS mode" "$(errors_of "$build/tests/test_unit_$program")"
 done

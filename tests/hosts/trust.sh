@@ -47,7 +47,7 @@ logs_in() { # CLIENT PORT
                 -X "ssl.certificate.location=/root/pki/$1.crt" -X "ssl.key.location=/root/pki/$1.key" 2>&1
 }
 is_refused() { { logs_in "$@" || true; } | contains "alert"; }
-both_ready() { settled 400 && ctl wait kafkaconnect/c --timeout=400s; }
+both_ready() { settled 400 && wait_for 400 "the Connect" is_resource_ready kafkaconnect/c; }
 approval() { ctl get "$1" "$2" -o json | jq -er ".status.approvals[] | select(.reason == \"TrustChange\") | .$3"; } # KIND NAME FIELD
 lists() { approval "$1" "$2" loss | contains "$3"; }
 approve() { ctl approve "$1" "$2" "$(approval "$1" "$2" token)"; }

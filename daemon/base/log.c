@@ -148,8 +148,12 @@ static void entry_write_json(const Entry *entry) {
  * log is read later. */
 static void append_text(MrBuf *buf, const char *text, char for_newline) {
         for (; *text; text++) {
-                bool is_control = (unsigned char) *text < 0x20 || *text == 0x7f;
-                mr_buf_putc(buf, *text == '\n' ? for_newline : is_control ? '?' : *text);
+                const unsigned char c = (unsigned char) text[0], next = (unsigned char) text[1];
+                const bool is_c1 = c == 0xC2 && next >= 0x80 && next < 0xA0; /* in UTF-8 */
+                mr_buf_putc(buf, c == '\n'                       ? for_newline
+                                 : c < ' ' || c == 0x7F || is_c1 ? '?'
+                                                                 : *text);
+                text += is_c1;
         }
         mr_buf_putc(buf, '\n');
 }

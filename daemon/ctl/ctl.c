@@ -9,6 +9,7 @@
 
 #include "ctl/hints.h"
 #include "ctl/names.h"
+#include "ctl/printable.h"
 #include "ctl/relay.h"
 #include "ctl/remote.h"
 #include "io/command-name.h"
@@ -309,7 +310,7 @@ static int run_verb(Ctl *ctl, const Verb *verb) {
                                                                        : verb->run(ctl);
 }
 
-int ctl_main(Ctl *ctl, int argc, char *argv[]) {
+static int run_arguments(Ctl *ctl, int argc, char *argv[]) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const char *name = NULL;
 
@@ -340,4 +341,18 @@ int ctl_main(Ctl *ctl, int argc, char *argv[]) {
                                : run_verb(ctl, verb);
         verb_print_help(ctl, verb, ctl->options.arguments, ctl->options.n_arguments);
         return CTL_OK;
+}
+
+int ctl_main(Ctl *ctl, int argc, char *argv[]) {
+        FILE *errors = ctl->errors;
+
+        ctl->raw = ctl->out;
+        ctl->out = printable_stream(ctl->raw, true);
+        ctl->errors = printable_stream(errors, false);
+        const int code = run_arguments(ctl, argc, argv);
+        (void) fclose(ctl->out);
+        (void) fclose(ctl->errors);
+        ctl->out = ctl->raw;
+        ctl->errors = errors;
+        return code;
 }

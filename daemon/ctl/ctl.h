@@ -28,7 +28,8 @@ typedef struct Relay {
 } Relay;
 
 typedef struct Ctl {
-        FILE *out, *errors;
+        FILE *out, *errors; /* during ctl_main(), they escape control characters */
+        FILE *raw;          /* the output itself, for archives and messages */
         const char *socket;
         const char *kubeconfig;   /* NULL: use the socket */
         struct CtlRemote *remote; /* what that file says */

@@ -17,6 +17,7 @@ ctl_sources += files(
   'only-copies.c',
   'options.c',
   'parser.c',
+  'printable.c',
   'private-folder.c',
   'procedures.c',
   'reference.c',

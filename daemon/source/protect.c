@@ -2,6 +2,7 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "internal/unreadable.h"
 #include "model/annotations.h"
 #include "model/cluster-stop.h"
 #include "model/kind-names.h"
@@ -76,6 +77,7 @@ int protect_stand_in(const Registry *registry, Store *store, const MrTree *resou
         int r = document_read(registry, mr_tree_copy(resource), NULL, &document, NULL);
         if (r < 0)
                 return r;
+        mr_tree_remove(mr_tree_get(copy, "metadata"), MR_UNREADABLE);
         refusal_recall_protections(copy);
         protection_set(copy, &(MrPair){ANNOTATION_REFUSED, "true"});
         return store_put_platform_resource(store, copy, NULL, NULL);

@@ -5,6 +5,7 @@
 #include "admit.h"
 #include "base/clock.h"
 #include "internal/frozen-text.h"
+#include "internal/unreadable.h"
 #include "io/command-name.h"
 #include "model/failed.h"
 #include "model/protections.h"
@@ -145,9 +146,12 @@ static bool is_in_force(const MrTree *resource) {
 
 /* A deletion does not make a spec valid. */
 int refusal_check(const Registry *registry, Store *store, const MrTree *resource, MrError *err) {
+        const char *unreadable = mr_tree_find_string(resource, "metadata." MR_UNREADABLE);
         _cleanup_(document_freep) Document *document = NULL;
-        MrTree *copy = mr_tree_copy(resource);
 
+        if (unreadable)
+                return mr_fail(err, MR_INVALID, NULL, "%s", unreadable);
+        MrTree *copy = mr_tree_copy(resource);
         mr_tree_remove(mr_tree_get(copy, "metadata"), "deletionTimestamp");
         int r = document_read(registry, copy, NULL, &document, err);
         if (r >= 0 && !is_in_force(resource))

@@ -14,6 +14,9 @@ static int fail_at(MrError *err, unsigned line, unsigned column, const char *mes
         return mr_error_at(err, r, NULL, line, column);
 }
 
+/* A document at its limit must still be readable inside a list or a description. */
+#define WRAPPERS_MAX 8U
+
 typedef struct Bounds {
         unsigned depth, line, column;
         size_t values;
@@ -32,7 +35,7 @@ static const char *check_character(Bounds *bounds, char c) {
         bounds->in_string = c == '"';
         bounds->depth += bounds->is_open;
         bounds->depth -= is_close && bounds->depth > 0;
-        if (bounds->depth > MR_DEPTH_MAX)
+        if (bounds->depth > MR_DEPTH_MAX + (bounds->is_large ? WRAPPERS_MAX : 0))
                 return "nested deeper than 64 levels; flatten it";
         return !bounds->is_large && bounds->values > MR_NODES_MAX
                        ? "more than 200000 values; send less at once"
@@ -114,6 +117,25 @@ static MrTree *convert(json_t *json) {
         return mr_tree_new_null();
 }
 
+static int fail_parse(json_error_t *wrong, MrError *err) {
+        switch (json_error_code(wrong)) {
+        case json_error_numeric_overflow:
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "the number does not fit into 64 bits; write at most "
+                        "9223372036854775807, and put it in quotes so that no tool rounds it");
+        case json_error_null_character:
+        case json_error_null_byte_in_key:
+                return mr_fail(err, MR_INVALID, NULL,
+                               "a string contains a NUL character; remove \\u0000 from it");
+        default:
+                /* Jansson's message quotes input bytes, which may be unprintable. */
+                for (char *c = wrong->text; *c; c++)
+                        *c = iscntrl((unsigned char) *c) || (unsigned char) *c > 0x7F ? '?' : *c;
+                return mr_fail(err, MR_INVALID, NULL, "%s; write valid JSON", wrong->text);
+        }
+}
+
 static int read_json(const char *text, size_t size, bool is_large, const char *source, MrTree **ret,
                      MrError *err) {
         int r = check_bounds(text, size, is_large, err);
@@ -123,10 +145,7 @@ static int read_json(const char *text, size_t size, bool is_large, const char *s
         json_error_t wrong;
         json_t *json = json_loadb(text, size, JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &wrong);
         if (!json) {
-                /* Jansson's message quotes input bytes, which may be unprintable. */
-                for (char *c = wrong.text; *c; c++)
-                        *c = iscntrl((unsigned char) *c) || (unsigned char) *c > 0x7F ? '?' : *c;
-                r = mr_fail(err, MR_INVALID, NULL, "%s; write valid JSON", wrong.text);
+                r = fail_parse(&wrong, err);
                 return mr_error_at(err, r, source, wrong.line > 0 ? (unsigned) wrong.line : 1,
                                    wrong.column > 0 ? (unsigned) wrong.column : 1);
         }

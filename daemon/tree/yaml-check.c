@@ -64,6 +64,8 @@ static const struct {
         {UNCLOSED_IN_DOCUMENT, "a quote is opened here and not closed in its document; close it"},
         {"found unknown escape character",
          "an unknown escape; write \\\\ for a backslash, or use single quotes"},
+        {"found invalid Unicode character escape code",
+         "YAML has no pairs of \\u escapes; write the character itself, or \\U with eight digits"},
         {"block sequence entries are not allowed in this context",
          "a '-' is not allowed here; put the list on lines of its own, or check the indentation"},
         {"mapping keys are not allowed in this context",

@@ -99,9 +99,17 @@ int read_yaml_parts(const char *text, size_t size, const char *source, YamlSkip 
                 from = r_part < 0 && !reader.is_hopeless ? next_document(&reader, from, &n_lines)
                                                          : NULL;
         }
-        if (reader.is_hopeless) {
+        /* libyaml refuses some JSON, such as an emoji that is escaped as a pair of surrogates. */
+        MrTree *json = NULL;
+        const bool is_json = r < 0 && mr_json_read(text, size, NULL, &json, NULL) >= 0;
+        if (reader.is_hopeless || is_json) {
                 mr_tree_free(*ret);
                 *ret = mr_tree_new_list();
+        }
+        if (is_json) {
+                mr_tree_append(*ret, json);
+                mr_error_done(&all);
+                return 0;
         }
         mr_error_place(&all, NULL);
         mr_error_at(&all, r, source, 0, 0);

@@ -1,5 +1,5 @@
 /* Builds trees from libyaml's events. The input is untrusted, so limits are checked before
- * building: bytes, depth, and the number of nodes with aliases expanded. */
+ * building: depth, and the bytes and the number of nodes with aliases expanded. */
 
 #include <errno.h>
 #include <string.h>
@@ -117,7 +117,8 @@ static int anchor_open(Reader *reader, const yaml_char_t *name, yaml_mark_t mark
                                "more than %u anchors in one document; write the values out",
                                ANCHORS_MAX);
         MR_GROW(reader->anchors, reader->n_anchors, reader->allocated_anchors);
-        reader->anchors[reader->n_anchors] = (Anchor){.name = mr_strdup((const char *) name)};
+        reader->anchors[reader->n_anchors] =
+                (Anchor){.name = mr_strdup((const char *) name), .bytes = reader->bytes};
         *ret = reader->n_anchors++;
         return 0;
 }
@@ -127,6 +128,7 @@ static void anchor_close(Reader *reader, size_t i, const MrTree *tree, size_t no
                 return;
         reader->anchors[i].tree = tree;
         reader->anchors[i].nodes = reader->nodes - nodes_before;
+        reader->anchors[i].bytes = reader->bytes - reader->anchors[i].bytes;
         reader->anchors[i].height = tree_height(tree);
 }
 
@@ -146,6 +148,15 @@ static int read_alias(Reader *reader, const yaml_event_t *event, unsigned depth,
         if (depth + anchor->height > MR_DEPTH_MAX)
                 return fail_at(reader, event->start_mark,
                                "nested deeper than %u levels; flatten it", MR_DEPTH_MAX);
+        reader->bytes += anchor->bytes;
+        if (reader->bytes > MR_DOCUMENT_MAX) {
+                reader->is_hopeless = true;
+                return fail_at(
+                        reader, event->start_mark,
+                        "the file has more than %u MiB once its aliases are copied; split it "
+                        "into smaller files",
+                        MR_DOCUMENT_MAX >> 20);
+        }
         int r = count_nodes(reader, anchor->nodes, event->start_mark);
         if (r < 0)
                 return r;
@@ -230,6 +241,7 @@ static int read_scalar(Reader *reader, const yaml_event_t *event, MrTree **ret) 
         int r = count_nodes(reader, 1, event->start_mark);
         if (r < 0)
                 return r;
+        reader->bytes += n;
         if (is_typed_tag(tag) || (!event->data.scalar.tag && event->data.scalar.plain_implicit))
                 r = resolve(reader, event, tag, ret);
         else

@@ -9,8 +9,8 @@
 
 typedef struct Anchor {
         char *name;
-        const MrTree *tree; /* borrowed; NULL while the anchored node is still being read */
-        size_t nodes;
+        const MrTree *tree;  /* borrowed; NULL while the anchored node is still being read */
+        size_t nodes, bytes; /* while it is read, `bytes` is the reader's count at its start */
         unsigned height;
 } Anchor;
 
@@ -23,8 +23,8 @@ typedef struct Reader {
         YamlSkip skip;
         Anchor *anchors;
         size_t n_anchors, allocated_anchors;
-        MrTree *discarded; /* keys and merged maps, kept because anchors may refer to them */
-        size_t nodes;
+        MrTree *discarded;   /* keys and merged maps, kept because anchors may refer to them */
+        size_t nodes, bytes; /* of all keys and values, with aliases copied */
         unsigned n_duplicates;
         int r;            /* result of an error that did not end the document */
         unsigned line;    /* of the last error, from 1 */

@@ -48,8 +48,8 @@ static Word word_find(const char *text, size_t n) {
 }
 
 /* Parses an integer in Go's notations: decimal, 0x, 0b, 0o, and a leading 0 for octal. Returns
- * false if the text is not an integer. Sets *ret_wide if the value fits only in a uint64_t. */
-static bool parse_integer(const char *text, int64_t *ret, uint64_t *ret_wide) {
+ * false if the text is not an integer of 64 bits. */
+static bool parse_integer(const char *text, int64_t *ret) {
         bool negative = *text == '-';
         int base = 10;
 
@@ -68,17 +68,9 @@ static bool parse_integer(const char *text, int64_t *ret, uint64_t *ret_wide) {
         char *end;
         errno = 0;
         uint64_t value = strtoull(text, &end, base);
-        if (*end || errno != 0)
+        if (*end || errno != 0 || value > (uint64_t) INT64_MAX + negative)
                 return false;
-        *ret_wide = 0;
-        if (negative) {
-                if (value > (uint64_t) INT64_MAX + 1)
-                        return false;
-                *ret = (int64_t) (0 - value);
-        } else if (value > INT64_MAX)
-                *ret_wide = value;
-        else
-                *ret = (int64_t) value;
+        *ret = (int64_t) (negative ? 0 - value : value);
         return true;
 }
 
@@ -115,12 +107,15 @@ static bool is_real_notation(const char *text) {
         return !*c;
 }
 
+/* An integer beyond 64 bits stays text, because a real number would round it. */
 static MrTree *parse_number(const char *text) {
+        const char *digits = text + (*text == '-' || *text == '+');
         int64_t value;
-        uint64_t wide;
 
-        if (text[0] != '.' && parse_integer(text, &value, &wide))
-                return wide ? mr_tree_new_real((double) wide) : mr_tree_new_int(value);
+        if (text[0] != '.' && parse_integer(text, &value))
+                return mr_tree_new_int(value);
+        if (*digits > '0' && !*skip_digits(digits))
+                return mr_tree_new_string(text);
         if (!is_real_notation(text))
                 return NULL;
         double real = strtod(text, NULL);

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Strimzi wakes up and labels a claim or a Service as its own, while the daemon's watches are late. That label is all that shows the
 # second operator, so no write of the daemon may replace it. Other concurrent changes do not fail a write.
+# A watch that a proxy breaks each time shows in the log and in /readyz.
 # level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
 
@@ -34,3 +35,9 @@ must "the CRDs are installed" crds_install
 must "the daemon starts behind a proxy" eval 'proxy_up "$KUBECONFIG" "$directory/pki" && daemon_config "$scratch/proxy.conf" && daemon_up'
 try "a claim" persistentVolumeClaim persistentvolumeclaims/data-0-my-cluster-dual-role-0
 try "a Service" bootstrapService services/my-cluster-kafka-bootstrap
+
+readyz() { curl -sS --fail-with-body --unix-socket "$scratch/api.sock" http://localhost/readyz; }
+must "the proxy breaks each watch of the topics" eval 'proxy_mode break "kafkatopics.*watch=" && restart_daemon'
+check "the daemon logs that the watch makes no progress" wait_for 60 "the message" is_logged "each watch ends at once"
+check "the daemon is not ready" soon refuses kafkatopics readyz
+check "the daemon is ready once the watch works" eval 'proxy_mode pass && wait_for 90 "the daemon" readyz'

@@ -62,6 +62,10 @@ check "a refused spec's status has the current generation and the last valid ver
         eval 'is_observed $cluster && prints 4.3.2 jsonpath $cluster "{.status.kafkaVersion}"'
 check "a refused spec leaves the objects in place, also under a new daemon" eval 'restart_daemon && another_pass && prints "$before" sets'
 check "a corrected spec is taken" eval 'set_version 4.3.2 && soon status_has $cluster "Ready False Creating" && soon is_observed $cluster'
+set_retention() { merge $cluster "{\"spec\": {\"kafka\": {\"config\": {\"log.retention.ms\": $1}}}}"; }
+check "a number beyond 64 bits is refused in the status" eval 'set_retention 9223372036854776000 && soon status_has $cluster "64 bits"'
+check "a new daemon keeps that cluster's objects" eval 'restart_without_state && another_pass && prints "$before" sets'
+check "the cluster goes on without that number" eval 'set_retention null && soon status_has $cluster "Ready False Creating" && soon is_observed $cluster'
 check "a pool without a cluster's label is refused in its status" eval 'pool lost 1 broker | sed "s/labels: {[^}]*}, //" | kubectl apply -f - &&
         soon status_has knp/lost "InvalidResource metadata.labels" && kubectl delete knp/lost'
 check "the daemon restores a status that was overwritten" eval 'merge $cluster "{\"status\": {\"kafkaVersion\": \"0.0.1\"}}" --subresource=status &&

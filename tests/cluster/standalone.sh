@@ -44,6 +44,23 @@ before=$(versions)
 check "a new daemon settles" eval 'daemon_down; start && wait_for 30 "all resources" are_settled 3 && another_pass'
 check "a restarted daemon writes nothing" same "0 $before" "$(metric steps_total) $(versions)"
 
+# --- values that the API server stores, and that the daemon's JSON reader refuses
+
+set_option() { merge "kafkatopic/$1" "{\"spec\": {\"config\": {$2}}}"; } # TOPIC JSON-MEMBERS
+check "a topic with a number beyond 64 bits is not ready, and says why" eval 'set_option orders "\"retention.ms\": 9223372036854776000" &&
+        unready kafkatopic/orders "retention.ms" && unready kafkatopic/orders "64 bits"'
+must "topics get a NUL, a long key and 70 levels" eval 'for name in nul long deep; do write KafkaTopic $name ""; done &&
+        ready kafkatopic/nul && ready kafkatopic/long && ready kafkatopic/deep && set_option nul "\"a\": \"\\u0000\"" &&
+        set_option long "\"$(printf k%.0s {1..1100})\": 1" && set_option deep "\"a\": $(printf "[%.0s" {1..70})$(printf "]%.0s" {1..70})"'
+check "each of them says why it is refused" eval 'unready kafkatopic/nul NUL && unready kafkatopic/long "1024 bytes" && unready kafkatopic/deep levels'
+check "another topic becomes ready meanwhile" put KafkaTopic next "partitions: 1"
+check "a new daemon takes the other topics" eval 'daemon_down && start && put KafkaTopic next "partitions: 2" && partitions_have next length 2'
+check "the refused topics stay in Kafka" eval 'another_pass && partitions_have orders length 5 && partitions_have "nul|long|deep" length 6'
+check "the daemon is ready" curl -sf --unix-socket "$scratch/api.sock" http://localhost/readyz
+check "a corrected topic becomes ready" eval 'set_option orders "\"retention.ms\": 9223372036854775807" && ready kafkatopic/orders'
+check "its number is not rounded" says retention.ms=9223372036854775807 configs --describe --topic orders
+check "the refused resources can be deleted" kubectl delete kafkatopic nul long deep next --timeout=60s
+
 for i in 1 2 3 4 5; do tenant KafkaTopic "t$i" ""; done | kubectl apply -f - >/dev/null
 check "five more KafkaTopics become ready" kubectl wait --for=condition=Ready kafkatopic/t{1..5} --timeout=120s
 daemon_down

@@ -147,7 +147,7 @@ static int bundle_print(Ctl *ctl, MrError *err) {
         if (r >= 0)
                 r = backup_pack(&bundle, &packed, err);
         if (r >= 0)
-                (void) fwrite(mr_buf_text(&packed), 1, packed.size, ctl->out);
+                (void) fwrite(mr_buf_text(&packed), 1, packed.size, ctl->raw);
         return r;
 }
 

@@ -1,6 +1,7 @@
-/* millctl logs: becomes journalctl for the unit of a node, unless that is on another host. */
+/* millctl logs: runs journalctl for the unit of a node, unless that is on another host. */
 
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -8,6 +9,7 @@
 #include "ctl/nodes.h"
 #include "ctl/verbs/host/hosts.h"
 #include "internal/names.h"
+#include "internal/process.h"
 #include "model/platform-name.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -41,6 +43,23 @@ static bool may_be_in_journal(Ctl *ctl, const char *node) {
         return !known.is_of_other_platform;
 }
 
+/* A log has the text of clients, so it must pass the stream that escapes control characters. */
+static int print_output(Ctl *ctl, char *const *arguments) {
+        char block[4096];
+        int ends[2];
+        pid_t pid;
+
+        if (pipe2(ends, O_CLOEXEC) < 0)
+                return -errno;
+        const int r = mr_process_start((Process){arguments, .output = ends[1]}, &pid);
+        (void) close(ends[1]);
+        for (ssize_t n;
+             r >= 0 && fflush(ctl->out) == 0 && (n = read(ends[0], block, sizeof(block))) > 0;)
+                (void) fwrite(block, 1, (size_t) n, ctl->out);
+        (void) close(ends[0]);
+        return r < 0 ? r : mr_process_wait(pid);
+}
+
 static int journal_show(Ctl *ctl, const char *ns, const char *node) {
         const Options *options = &ctl->options;
         const char *arguments[12] = {"journalctl", "--output=cat"};
@@ -62,17 +81,17 @@ static int journal_show(Ctl *ctl, const char *ns, const char *node) {
                 arguments[n++] = "--since";
                 arguments[n++] = options->since;
         }
-        (void) fflush(ctl->out);
-        (void) fflush(ctl->errors);
         char *argv[MR_ELEMENTS(arguments)];
         memcpy(argv, arguments, sizeof(argv));
-        (void) execvp(argv[0], argv);
-        if (errno == ENOENT)
+        const int r = print_output(ctl, argv);
+        if (r >= 0)
+                return r;
+        if (r == -ENOENT)
                 return ctl_fail_text(ctl,
                                      "there is no journalctl here; for a node in a pod, run "
                                      "'kubectl logs %s -n %s'",
                                      mr_pod_name(node).text, ns);
-        return ctl_fail_text(ctl, "cannot run journalctl: %s", strerror(errno));
+        return ctl_fail_text(ctl, "cannot run journalctl: %s", strerror(-r));
 }
 
 int verb_logs(Ctl *ctl) {

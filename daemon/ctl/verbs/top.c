@@ -108,7 +108,7 @@ static void print_section(Ctl *ctl, const MrTree *report, size_t section, size_t
 static size_t rows_that_fit(Ctl *ctl, const Top *top, const MrTree *report) {
         struct winsize size = {};
 
-        if (!top->is_live || ioctl(fileno(ctl->out), TIOCGWINSZ, &size) < 0 || size.ws_row == 0)
+        if (!top->is_live || ioctl(fileno(ctl->raw), TIOCGWINSZ, &size) < 0 || size.ws_row == 0)
                 return top->section ? SIZE_MAX : 10;
         int64_t lines = size.ws_row - 5;
         if (!top->section)
@@ -141,7 +141,7 @@ static void print_report(Ctl *ctl, const Top *top, const MrTree *report) {
                 return ctl_print(ctl, &json);
         }
         if (top->is_live)
-                fputs(CLEAR_SCREEN, ctl->out);
+                fputs(CLEAR_SCREEN, ctl->raw);
         for (size_t i = 0; mr_tree_get(report, "brokers") && i < MR_ELEMENTS(sections); i++) {
                 if (top->section && !mr_streq(top->section, sections[i].name))
                         continue;
@@ -203,7 +203,7 @@ static int follow(Ctl *ctl, const Top *top, const char *target) {
 
 int verb_top(Ctl *ctl) {
         const Options *options = &ctl->options;
-        Top top = {.is_live = !options->output && isatty(fileno(ctl->out))};
+        Top top = {.is_live = !options->output && isatty(fileno(ctl->raw))};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_free_ char *only = NULL;
 

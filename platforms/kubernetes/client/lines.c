@@ -14,7 +14,7 @@ static int read_line(const char *line, size_t size, LineFound found, void *userd
 
         if (size == 0 || (size == 1 && *line == '\r'))
                 return 0;
-        int r = mr_json_read(line, size, NULL, &event, err);
+        int r = answer_read(line, size, &event, err);
         return r < 0 ? r : found(userdata, event, err);
 }
 
@@ -34,9 +34,9 @@ int lines_push(Lines *lines, const void *data, size_t size, LineFound found, voi
                 begin = searched = at + 1;
         }
         mr_buf_drop(&lines->rest, begin);
-        if (r >= 0 && lines->rest.size > LINE_MAX_SIZE)
+        if (r >= 0 && lines->rest.size > ANSWER_MAX)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the API server sends an object of more than %u MiB",
-                               LINE_MAX_SIZE >> 20);
+                               ANSWER_MAX >> 20);
         return r < 0 ? r : 0;
 }

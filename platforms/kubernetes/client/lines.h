@@ -2,11 +2,7 @@
 
 /* Parses the response to a watch: one JSON document per line, arriving in chunks. */
 
-#include "error.h"
-#include "tree.h"
-
-/* Larger than any single object. */
-#define LINE_MAX_SIZE MR_DOCUMENT_MAX
+#include "answer.h"
 
 typedef struct Lines {
         MrBuf rest; /* the incomplete last line */

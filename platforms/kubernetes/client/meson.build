@@ -1,5 +1,6 @@
 kubernetes_sources += files(
   'account.c',
+  'answer.c',
   'client.c',
   'credential.c',
   'identity.c',

@@ -55,10 +55,10 @@ int request_take(Request *request, unsigned status, const void *data, size_t siz
                                               request->userdata, &request->why);
                 return request->stopped;
         }
-        if (request->content.size + size > MR_DOCUMENT_MAX) {
-                request->stopped = mr_fail(&request->why, MR_TRANSIENT, NULL,
-                                           "the API server answers with more than %u MiB",
-                                           MR_DOCUMENT_MAX >> 20);
+        if (request->content.size + size > ANSWER_MAX) {
+                request->stopped =
+                        mr_fail(&request->why, MR_TRANSIENT, NULL,
+                                "the API server answers with more than %u MiB", ANSWER_MAX >> 20);
                 return request->stopped;
         }
         mr_buf_append(&request->content, data, size);
@@ -123,12 +123,12 @@ int request_answer(const Request *request, unsigned status, MrTree **ret, MrErro
         int r = 0;
 
         if (request->content.size > 0)
-                r = mr_json_read(mr_buf_text(&request->content), request->content.size, NULL,
-                                 &answer, is_good ? err : NULL);
+                r = answer_read(mr_buf_text(&request->content), request->content.size, &answer,
+                                is_good ? err : NULL);
         if (!is_good)
                 return fail_with_status(request, status, answer, err);
         if (r < 0)
-                return mr_fail(err, MR_TRANSIENT, NULL, "the answer of the API server is not JSON");
+                return r;
         *ret = TAKE(answer);
         return 0;
 }

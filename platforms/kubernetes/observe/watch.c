@@ -7,6 +7,7 @@
 #include "kubernetes/client/pace.h"
 #include "str.h"
 #include "timer.h"
+#include "watch-sink.h"
 
 #define OURS "labelSelector=app.kubernetes.io%2Fmanaged-by%3Dmillrace"
 #define PAGE 50
@@ -26,6 +27,8 @@
 /* Delays before resuming a watch that ended normally, or was cut off. */
 #define AGAIN_USEC (SEC / 5)
 #define CUT_USEC SEC
+/* Watches that end this soon, and have brought no event for twice as long, make no progress. */
+#define BRIEF_USEC (5 * SEC)
 
 struct Watch {
         WatchArgs args;
@@ -45,6 +48,8 @@ struct Watch {
         bool is_forbidden; /* that is why it is absent */
         bool is_absent;
         bool was_known; /* the kind has existed */
+        uint64_t begun_usec;
+        uint64_t stalled_usec; /* since when each watch was brief and without an event, or 0 */
         unsigned failures;
         int error;
         MrError why;
@@ -112,36 +117,6 @@ static void set_text(char **text, const char *value) {
         *text = copy;
 }
 
-/* --- the cache or the sink */
-
-static void list_begins(Watch *watch) {
-        if (watch->args.sink)
-                watch->args.sink->begins(watch->args.userdata, watch->ns);
-        else
-                cache_list_begins(watch->args.cache, watch->args.kind, watch->ns);
-}
-
-static void list_ends(Watch *watch) {
-        if (watch->args.sink)
-                watch->args.sink->ends(watch->args.userdata, watch->ns);
-        else
-                cache_list_ends(watch->args.cache, watch->args.kind, watch->ns);
-}
-
-static void put(Watch *watch, MrTree *object) {
-        if (watch->args.sink)
-                watch->args.sink->put(watch->args.userdata, object);
-        else
-                cache_put(watch->args.cache, watch->args.kind, object);
-}
-
-static void drop(Watch *watch, const MrTree *object) {
-        if (watch->args.sink)
-                watch->args.sink->remove(watch->args.userdata, object);
-        else
-                cache_remove(watch->args.cache, watch->args.kind, object);
-}
-
 /* --- lists */
 
 /* List items may lack apiVersion and kind. */
@@ -151,7 +126,7 @@ static void put_items(Watch *watch, const MrTree *list) {
         MR_TREE_EACH (item, items) {
                 mr_tree_set_string(item, "apiVersion", api_version(watch->args.kind));
                 mr_tree_set_string(item, "kind", watch->args.kind->kind);
-                put(watch, item);
+                sink_put(&watch->args, item);
         }
 }
 
@@ -249,7 +224,7 @@ static void on_listed(void *userdata, int r, const MrError *err, unsigned status
         note_success(watch);
         if (!watch->next_page) {
                 bool was_synced = watch->is_synced && !watch->is_absent;
-                list_ends(watch);
+                sink_list_ends(&watch->args);
                 watch->page = 0;
                 set_text(&watch->version, mr_tree_get_string(metadata, "resourceVersion"));
                 watch->is_synced = true;
@@ -271,7 +246,7 @@ static Request *list(Watch *watch) {
 
         if (watch->page == 0) {
                 watch->page = PAGE;
-                list_begins(watch);
+                sink_list_begins(&watch->args);
         }
         _cleanup_free_ char *path = api_path(&watch->served, watch->ns, NULL);
         _cleanup_free_ char *url = mr_strf("%s?%s&limit=%u%s%s", path, watch->selector, watch->page,
@@ -309,10 +284,11 @@ static int on_event(void *userdata, MrTree *event, MrError *err) {
                 return mr_fail(err, MR_TRANSIENT, NULL, "the API server ends it: %s",
                                message ? message : "it gave no reason");
         watch->failures = 0;
+        watch->stalled_usec = 0;
         if (mr_streq(type, "DELETED"))
-                drop(watch, object);
+                sink_drop(&watch->args, object);
         else if (!mr_streq(type, "BOOKMARK"))
-                put(watch, object);
+                sink_put(&watch->args, object);
         set_text(&watch->version,
                  mr_tree_get_string(mr_tree_get(object, "metadata"), "resourceVersion"));
         return 0;
@@ -322,6 +298,7 @@ static void on_begun(void *userdata) {
         Watch *watch = userdata;
 
         watch->has_begun = true;
+        watch->begun_usec = pace_now(watch->args.event, CLOCK_MONOTONIC);
         note_success(watch);
 }
 
@@ -332,12 +309,34 @@ static void note_cut(Watch *watch) {
         notify(watch);
 }
 
+/* A proxy may break each watch at the same place. Only a new list gets past that. */
+static bool note_stall(Watch *watch, int r, const MrError *err) {
+        const uint64_t now = pace_now(watch->args.event, CLOCK_MONOTONIC);
+        _cleanup_error_ MrError why = {};
+
+        if (!watch->has_begun || watch->is_ended)
+                return false;
+        watch->stalled_usec = now > watch->begun_usec + BRIEF_USEC ? 0 : watch->stalled_usec ?: now;
+        if (watch->stalled_usec == 0 || now < watch->stalled_usec + 2 * BRIEF_USEC)
+                return false;
+        (void) mr_fail(&why, MR_TRANSIENT, NULL,
+                       "each watch ends at once without an event (%s); check any proxy in front of "
+                       "the API server",
+                       r < 0 && err->message ? err->message : "the server closes it");
+        require_list(watch);
+        note_failure(watch, -EBADMSG, &why, 200);
+        timer_after(watch->timer, BACKOFF_MAX_SEC * SEC);
+        return true;
+}
+
 static void on_watched(void *userdata, int r, const MrError *err, unsigned status,
                        MrTree *take_answer) {
         Watch *watch = userdata;
 
         mr_tree_free(take_answer);
         watch->request = NULL;
+        if (note_stall(watch, r, err))
+                return;
         /* A permission or a CRD may return much later, so list again. */
         if (status == 410 || status == 403 || status == 404)
                 require_list(watch);
@@ -384,10 +383,10 @@ static void on_got(void *userdata, int r, const MrError *err _unused_, unsigned 
 
         watch->request = NULL;
         if (r >= 0 || r == -ENOENT) {
-                list_begins(watch);
+                sink_list_begins(&watch->args);
                 if (r >= 0)
-                        put(watch, object);
-                list_ends(watch);
+                        sink_put(&watch->args, object);
+                sink_list_ends(&watch->args);
                 watch->is_synced = true;
                 notify(watch);
         }

@@ -86,7 +86,8 @@ static int kind_state(const Followed *kind, MrError *err) {
         int r = is_changing(kind) ? 0 : watches_state(kind->watches, kind->n_watches, NULL, &own);
         if (r >= 0 || r == -ENOENT)
                 return 0;
-        if (!is_needed(kind) && !(kind->is_listed && kind->n > 0))
+        /* No resource can cause -EBADMSG, so the way to the server is at fault. */
+        if (r != -EBADMSG && !is_needed(kind) && !(kind->is_listed && kind->n > 0))
                 return 1;
         mr_error_move(err, &own);
         return r;
@@ -172,7 +173,7 @@ static void report_unread(Followed *kind, int r, const MrError *err) {
 
         for (size_t i = 0; i < follow->n_kinds; i++)
                 is_any_listed = is_any_listed || follow->kinds[i].is_listed;
-        if (r != -ENOENT && is_any_listed && !kind->is_listed && !is_needed(kind))
+        if (r != -ENOENT && r != -EBADMSG && is_any_listed && !kind->is_listed && !is_needed(kind))
                 followed_report(kind, r, err);
 }
 

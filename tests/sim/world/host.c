@@ -199,6 +199,9 @@ static void create_claim(Sim *sim, const MrTree *step) {
                         mr_tree_set(claim, kept[i], mr_tree_copy(mr_tree_get(step, kept[i])));
         if (mr_tree_get_bool(step, "safe_defaults", false))
                 mr_tree_set_bool(claim, "safe_defaults", true);
+        if (mr_tree_get(step, "defaults_generation"))
+                mr_tree_set(claim, "defaults_generation",
+                            mr_tree_copy(mr_tree_get(step, "defaults_generation")));
         mr_tree_remove(claim, "handed_over");
         mr_tree_set_string(claim, "handed_over", text(step, "handed_over"));
         if (mr_tree_get_bool(step, "anew", false))

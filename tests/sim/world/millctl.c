@@ -169,7 +169,8 @@ int sim_millctl(Sim *sim, SimApiServer *server, const char *line, MrBuf *out) {
                                    .withdraw = engine_withdraw};
         _cleanup_free_ char *words = mr_strf("millctl %s", line);
         FILE *file = fopencookie(out, "w", (cookie_io_functions_t){.write = collect});
-        _cleanup_(ctl_done) Ctl ctl = {file, file, "simulated", .registry = sim->registry};
+        _cleanup_(ctl_done)
+                Ctl ctl = {file, file, .socket = "simulated", .registry = sim->registry};
         char *argv[WORDS_MAX + 1] = {};
         int argc = 0;
 

@@ -20,6 +20,7 @@ unit_tests += [
   'ctl/ctl-resources',
   'ctl/options',
   'ctl/own-topics',
+  'ctl/printable',
   'ctl/verbs/recover/pod',
   'ctl/verbs/recover/recover',
   'ctl/request-log',

@@ -87,10 +87,10 @@ static void errors_have_positions(void **state) {
         assert_refused("", 0, 1, "write valid JSON");
         assert_refused("[1", 2, 1, "write valid JSON");
         assert_refused("{\"a\":1,\"a\":2}", 13, 1, "duplicate");
-        assert_refused("\"\\u0000\"", 8, 1, "write valid JSON");
+        assert_refused("\"\\u0000\"", 8, 1, "a NUL character");
         assert_refused("\"\xff\"", 3, 1, "unable to decode byte");
         assert_refused("\x1b[1m", 4, 1, "near '?'");
-        assert_refused("99999999999999999999", 20, 1, "too big");
+        assert_refused("99999999999999999999", 20, 1, "does not fit");
 }
 
 static void bombs_are_refused(void **state) {

@@ -142,7 +142,8 @@ static void read_users(Admin *admin, const char *kind, MrTree *users) {
 }
 
 MrTree *adopt_brokers_ask(Ctl *ctl, const MrTree *login, const MrTree *values) {
-        Ctl own = {.out = ctl->out, .errors = ctl->errors}; /* admin_done() changes its options */
+        /* admin_done() changes its options. */
+        Ctl own = {.out = ctl->out, .errors = ctl->errors, .raw = ctl->raw};
         _cleanup_(admin_done) Admin admin = {.ctl = &own};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         MrTree *live = mr_tree_new_map();

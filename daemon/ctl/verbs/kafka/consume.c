@@ -2,6 +2,7 @@
 
 #include <jansson.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "ctl/verbs/kafka/session.h"
@@ -151,7 +152,10 @@ static void print_message(const Admin *admin, const rd_kafka_message_t *message)
                 mr_buf_append(&text, message->payload ? message->payload : "", message->len);
         }
         mr_buf_putc(&text, '\n');
-        (void) fwrite(text.data, 1, text.size, admin->ctl->out);
+        /* A file or a program gets the bytes of a message as they are. */
+        const Ctl *ctl = admin->ctl;
+        const bool is_raw = (!output || mr_streq(output, "wide")) && !isatty(fileno(ctl->raw));
+        (void) fwrite(text.data, 1, text.size, is_raw ? ctl->raw : ctl->out);
 }
 
 static int take_message(Reader *reader, const rd_kafka_message_t *message, MrError *err) {
@@ -167,7 +171,7 @@ static int take_message(Reader *reader, const rd_kafka_message_t *message, MrErr
                 reader->left--;
         }
         if (reader->follows)
-                fflush(reader->session.admin->ctl->out);
+                fflush(NULL);
         else if (is_end || message->offset >= reader->partitions[message->partition].end - 1)
                 close_partition(reader, message->partition);
         return 0;
@@ -198,7 +202,7 @@ static int read_messages(Reader *reader, MrError *err) {
         int r = 0, silent_sec = 0;
 
         while (r >= 0 && expects_more(reader) && reader->left > 0 &&
-               !ferror(reader->session.admin->ctl->out)) {
+               !ferror(reader->session.admin->ctl->raw)) {
                 _cleanup_(rd_kafka_message_destroyp) rd_kafka_message_t *message =
                         rd_kafka_consume_queue(reader->queue, 1000);
                 (void) rd_kafka_poll(reader->session.client, 0);

@@ -80,7 +80,7 @@ static void option_add(CommandLine *line, const Option *option, const char *word
                 value++;
         line->options =
                 mr_realloc_array(line->options, line->n_options + 1, sizeof(*line->options));
-        line->options[line->n_options++] = (GivenOption){option, value};
+        line->options[line->n_options++] = (GivenOption){option, value, line->n_arguments};
 }
 
 int command_line_parse(const Syntax *syntax, char **words, size_t n, CommandLine *ret,

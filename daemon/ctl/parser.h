@@ -25,6 +25,7 @@ typedef struct Syntax {
 typedef struct GivenOption {
         const Option *option;
         const char *value; /* "" for a flag */
+        size_t place;      /* the number of arguments before it */
 } GivenOption;
 
 /* Both arrays are in the order of the line, and borrow its words. */

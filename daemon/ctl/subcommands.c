@@ -52,11 +52,13 @@ const Verb relocate_subcommands[] = {
 
 /* host/verb.c refuses the options that a row does not name. */
 const Verb host_subcommands[] = {
-        {"add", "zones spare-after package timeout with-nodes", "[NAME=]USER@HOST…",
+        {"add", "zones standby spare-after package timeout with-nodes", "[NAME=]USER@HOST…",
          "install millrace there with your own ssh login, and manage it",
          "The user is root, or may run sudo without a password. Add the control host too, if it\n"
-         "should run nodes. For a known host, it renews the address and the host key.\n",
-         .examples = "host add root@h1 root@h2 root@h3 --zones a,b,c", .where = WHERE_CONTROL_HOST},
+         "should run nodes. For a known host, it renews the address and the host key.\n"
+         "The host after --standby also keeps an encrypted copy of the daemon's state and keys.\n",
+         .examples = "host add root@h1 root@h2 root@h3 --zones a,b,c --standby h2",
+         .where = WHERE_CONTROL_HOST},
         {"invite", "", "", "print a line to run on a host where you have no ssh login",
          .examples = "host invite", .where = WHERE_CONTROL_HOST},
         {"join", "with-nodes", "KEY-TYPE KEY",

@@ -22,6 +22,7 @@ mv "$(root_of h1)"/var/tmp/packages/*.deb "$scratch/millrace.deb"
 check "a host that no daemon manages accepts a batch without a brain" h1 busctl call "${hostd[@]}" Apply s '{"version":7,"steps":[]}'
 check "host add refuses an ssh option in place of a login" refuses "is not a login" on h1 millctl host add -- root@-oProxyCommand=true
 check "host add refuses fewer zones than hosts" refuses "one zone for each host" on h1 millctl host add root@h2 root@h3 --zones a
+check "host add refuses --standby without a host" refuses "needs a host" on h1 millctl host add root@h2 --standby
 check "host add suggests host invite when a login fails" refuses "millctl host invite" on h1 millctl host add root@h2 root@h3:2222
 check "a failed host add adds no Host and installs nothing on h2" eval 'hosts_are && h2 test ! -e /usr/bin/millctl'
 

@@ -13,7 +13,8 @@ connects() { on "$1" timeout 5 bash -c "exec 3<>/dev/tcp/$2/$3" && echo yes || e
 lets_in() { for to in h1 h2 h4; do connects "$1" "$to" 9090 && connects "$1" "$to" 9091; done | sort -u; } # HOST
 
 hosts_fresh h1 h2 h3 h4
-must "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c
+must "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c --standby h2
+check "only the named host gets a copy of the keys" eval 'on h2 test -s /var/lib/millrace-host/standby.copy && on h3 test ! -e /var/lib/millrace-host/standby.key'
 check "a time without a unit is refused" refuses "such as 15m" ctl host add root@h4 --spare-after 30
 must "a spare is added" ctl host add root@h4 --zones c --spare-after "${after}s"
 check "millctl get hosts shows it as a spare" host_is h4 Spare

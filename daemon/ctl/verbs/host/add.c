@@ -59,6 +59,36 @@ static int newcomer_parse(Newcomer *one, const char *text, MrError *err) {
         return login_parse(sign ? sign + 1 : text, &one->login, err);
 }
 
+static bool is_called(const Newcomer *one, const char *word) {
+        return mr_streq(one->name, word) || mr_streq(one->login.host, word) ||
+               (mr_starts_with(one->login.host, word) && one->login.host[strlen(word)] == '.');
+}
+
+/* The word after --standby names one of the other machines, or is a machine itself. */
+static int standbys_read(Adding *adding, MrError *err) {
+        const CommandLine *line = &adding->ctl->options.line;
+
+        for (size_t i = line->n_options; i-- > 0;) {
+                const size_t at = line->options[i].place - 1;
+                if (!mr_streq(line->options[i].option->name, "standby"))
+                        continue;
+                if (at >= adding->n)
+                        return mr_fail(err, MR_INVALID, NULL,
+                                       "--standby needs a host after it, as in 'host add root@h1 "
+                                       "root@h2 --standby h2'");
+                Newcomer *word = &adding->all[at], *named = word;
+                for (Newcomer *one = adding->all; one < adding->all + adding->n; one++)
+                        named = one != word && is_called(one, word->login.host) ? one : named;
+                named->is_standby = true;
+                if (named == word)
+                        continue;
+                login_done(&word->login);
+                free(word->name);
+                memmove(word, word + 1, (--adding->n - at) * sizeof(*word));
+        }
+        return 0;
+}
+
 /* A replacement takes the place of the lost host in every rule of placement. */
 static void replacement_fill(const Adding *adding, MrTree *host) {
         const MrTree *lost = mr_tree_get(adding->hosts, adding->replaces);
@@ -219,9 +249,14 @@ int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *
                 .n = n,
         };
 
-        int r = zones_read(&adding, err);
+        int r = 0;
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_parse(&adding.all[i], logins[i], err);
+        if (r >= 0)
+                r = standbys_read(&adding, err);
+        if (r >= 0)
+                r = zones_read(&adding, err);
+        n = adding.n;
         if (r >= 0)
                 r = hosts_list(ctl, &adding.hosts, err);
         /* A spare needs no login. The name of an offline Host may mean a reinstalled machine. */
@@ -241,5 +276,11 @@ int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *
                 r = host_wait(ctl, adding.all[i].name, NULL, err);
         if (r < 0)
                 (void) adding_finish(&adding, false, NULL);
-        return r < 0 ? r : adding_finish(&adding, true, err);
+        else
+                r = adding_finish(&adding, true, err);
+        for (Newcomer *one = adding.all; r >= 0 && one < adding.all + n; one++)
+                if (one->is_standby)
+                        r = standby_make(ctl, mr_tree_get(adding.hosts, one->name), &one->login,
+                                         err);
+        return r;
 }

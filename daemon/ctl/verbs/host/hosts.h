@@ -93,8 +93,9 @@ typedef struct Newcomer {
         char *address;
         int64_t port;
         MrTree *facts;
-        bool is_known; /* it has a Host already */
-        bool is_ours;  /* see host_is_ours() */
+        bool is_standby; /* it becomes one */
+        bool is_known;   /* it has a Host already */
+        bool is_ours;    /* see host_is_ours() */
 } Newcomer;
 
 /* Whether the machine has another id than when it got the daemon's key. */
@@ -150,6 +151,8 @@ int host_log_in(const Ctl *ctl, const MrTree *host, const char *otherwise, Login
 
 /* standby.c */
 
+/* Makes a host a standby over an open login, and waits for its first copy. */
+int standby_make(Ctl *ctl, const MrTree *host, Login *login, MrError *err) _must_check_;
 /* Stores the key of its copy on the standby. */
 int standby_key_send(Login *login, const char *key, MrError *err) _must_check_;
 

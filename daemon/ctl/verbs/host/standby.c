@@ -105,21 +105,25 @@ int standby_key_send(Login *login, const char *key, MrError *err) {
         return r;
 }
 
-static int standby_add(Ctl *ctl, const MrTree *host, MrError *err) {
+static int standby_begin(Ctl *ctl, const MrTree *host, Login *login, MrError *err) {
         const char *machine = host_text(host, "spec.machineId");
         _cleanup_(secret_text_freep) char *key = NULL;
-        _cleanup_(mr_tree_freep) MrTree *facts = NULL;
-        _cleanup_(login_done) Login login = {};
 
         int r = brain_standby_key(machine, &key, err);
         if (r >= 0)
-                r = host_log_in(ctl, host, "use 'millctl host invite --standby NAME'", &login,
-                                &facts, err);
-        if (r >= 0)
-                r = standby_key_send(&login, key, err);
+                r = standby_key_send(login, key, err);
         if (r >= 0)
                 r = brain_set_standby(machine, key, err);
         return r < 0 ? r : backup_notify(ctl, false, err);
+}
+
+static int standby_add(Ctl *ctl, const MrTree *host, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *facts = NULL;
+        _cleanup_(login_done) Login login = {};
+
+        int r = host_log_in(ctl, host, "use 'millctl host invite --standby NAME'", &login, &facts,
+                            err);
+        return r < 0 ? r : standby_begin(ctl, host, &login, err);
 }
 
 static void print_missing_issuers(Ctl *ctl, const char *name, const MrTree *host) {
@@ -161,6 +165,12 @@ static int copy_wait(Ctl *ctl, const char *name, MrError *err) {
                 free(shown);
                 shown = mr_strdup(why);
         }
+}
+
+int standby_make(Ctl *ctl, const MrTree *host, Login *login, MrError *err) {
+        int r = standby_begin(ctl, host, login, err);
+
+        return r < 0 ? r : copy_wait(ctl, host_text(host, "metadata.name"), err);
 }
 
 int host_standby(Ctl *ctl, char **words, size_t n, MrError *err) {

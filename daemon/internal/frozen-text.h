@@ -33,6 +33,10 @@
 /* In a pod's launch description, before "VOLUME=BYTES". It is a value of the key "environment",
  * because the launcher of an older pod would fail on a new key. launch/reserve.c */
 #define FROZEN_KEEP_RESERVE "keep-reserve:"
+/* A node's private file with the JVM options that have a password. java reads it for the argument
+ * "@PATH". Each line is one option in double quotes, with a backslash before each quote and
+ * backslash. */
+#define FROZEN_OPTIONS_FILE "java.options"
 
 /* Begin the output of the launcher's probes. kubernetes/observe/state-down.c */
 #define FROZEN_PROBE_PORT "waiting for port "

@@ -1,6 +1,6 @@
 #pragma once
 
-/* Who may connect to a port on a host, where no private network keeps strangers out. */
+/* Who may connect to a port. */
 
 #include "manifest.h"
 
@@ -8,6 +8,9 @@
  * without a listener and without peers admits only its resource's nodes, the daemon and root. */
 #define MR_PEER_MACHINES "machines"         /* all machines of the platform */
 #define MR_PEER_OWN_MACHINES "own-machines" /* those of its resource's nodes and of the daemon */
+/* Among containers, "namespace/NAME" admits the pods of a namespace, and "namespace/" with an
+ * asterisk those of all. The resource's firewall must have an access for the port. */
+#define MR_PEER_NAMESPACE "namespace"
 
 /* A step on a file of this name changes who may connect. */
 #define MR_PEERS_FILE "peers"

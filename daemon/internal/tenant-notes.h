@@ -48,6 +48,7 @@ typedef struct MrNotes {
         const char *progress; /* what its change waits for, although no step may be left */
         const char *watched_kind;
         const MrTree *watched; /* a set of names */
+        const MrTree *remote;  /* see remote.h */
 } MrNotes;
 
 MrNotes *mr_parts_notes(MrParts *parts);

@@ -220,8 +220,9 @@ void java_prepare_command(const Launch *launch, Words *ret, Words *ret_owned) {
         /* Otherwise a JVM that cannot start says why on stdout, which is discarded. */
         words_add(ret, "-XX:+DisplayVMOutputToStderr");
         for (size_t i = 0; i < launch->options.n; i++)
-                if (strncmp(launch->options.items[i], "-D", 2) == 0 &&
-                    strncmp(launch->options.items[i], remote, strlen(remote)) != 0)
+                if (has_suffix(launch->options.items[i], "/" FROZEN_OPTIONS_FILE) ||
+                    (strncmp(launch->options.items[i], "-D", 2) == 0 &&
+                     strncmp(launch->options.items[i], remote, strlen(remote)) != 0))
                         words_add(ret, launch->options.items[i]);
         class_add(launch, launch->prepare_class, ret, ret_owned);
         words_add_all(ret, &launch->prepare_arguments);

@@ -188,6 +188,9 @@ int java_become(const Launch *launch, Failure *failure) _must_check_;
 /* temporary.c: sees to it that Java has a directory to unpack native libraries into. */
 void options_check_temporary(Launch *launch);
 
+/* passwords.c */
+void options_hide_passwords(const char *node_directory, Launch *launch);
+
 /* ports.c: port checks. */
 int ports_check_free(const Launch *launch, Failure *failure) _must_check_;
 /* The first port of `ready` that the process `pid` has not bound yet, NULL when all are bound. */

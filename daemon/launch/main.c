@@ -50,6 +50,7 @@ static int launch_prepare(const char *node_directory, const char *run_directory,
                 return -1;
         if (workspace_enter(node_directory, run_directory, launch, failure) < 0)
                 return -1;
+        options_hide_passwords(node_directory, launch);
         options_find_jars(launch);
         launch->runtimes = RUNTIME_DIRECTORY;
         java_find(launch);

@@ -18,6 +18,7 @@ launch_sources += files(
   'liveness.c',
   'loading.c',
   'notify.c',
+  'passwords.c',
   'port-table.c',
   'ports.c',
   'reserve.c',

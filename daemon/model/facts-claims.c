@@ -83,6 +83,7 @@ const MrFactField mr_claim_fields[] = {
         MR_FACT(MR_NO_LOG_KEY, MrClaimFact, lacks_log),
         MR_FACT(MR_HANDED_OVER_KEY, MrClaimFact, handed_over),
         MR_FACT(MR_SAFE_DEFAULTS_KEY, MrClaimFact, has_safe_defaults),
+        MR_FACT(MR_DEFAULTS_GENERATION_KEY, MrClaimFact, defaults_generation),
         MR_FACT(MR_CREATED_KEY, MrClaimFact, created),
         {},
 };
@@ -220,5 +221,8 @@ MrTree *mr_claim_carry_mark(MrTree *claim, const MrTree *record) {
                 mr_tree_set_bool(claim, MR_NO_LOG_KEY, true);
         if (mr_tree_get_bool(record, MR_SAFE_DEFAULTS_KEY, false))
                 mr_tree_set_bool(claim, MR_SAFE_DEFAULTS_KEY, true);
+        if (mr_tree_get(record, MR_DEFAULTS_GENERATION_KEY))
+                mr_tree_set_int(claim, MR_DEFAULTS_GENERATION_KEY,
+                                mr_tree_get_int(record, MR_DEFAULTS_GENERATION_KEY, 0));
         return claim;
 }

@@ -29,6 +29,7 @@ library_sources += files(
   'failed.c',
   'foreign.c',
   'host-kind.c',
+  'inline-passwords.c',
   'inline-secrets.c',
   'java-properties.c',
   'kind-names.c',

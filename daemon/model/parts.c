@@ -75,7 +75,8 @@ struct MrParts {
         WorkList *work;
         MrShared shared;
         MrNotes tenant_notes;
-        bool guards_drains, has_defaults_mark;
+        bool guards_drains;
+        MrDefaults defaults;
         Drain *drains;
 };
 
@@ -314,18 +315,29 @@ const char *mr_parts_restart_reason(const MrParts *parts, const char *node) {
 }
 
 static void mark_defaults(const MrParts *parts, MrPart *part) {
-        if (parts->has_defaults_mark && part->kind == MR_PART_WORKLOAD)
-                mr_workload_note(parts->arena, &part->workload, MR_SAFE_DEFAULTS_NOTE, "true");
+        if (parts->defaults > MR_DEFAULTS_FORMER && part->kind == MR_PART_WORKLOAD)
+                mr_workload_note(parts->arena, &part->workload, MR_SAFE_DEFAULTS_NOTE,
+                                 parts->defaults == MR_DEFAULTS_0_9
+                                         ? "true"
+                                         : mr_arena_strf(parts->arena, "%d", parts->defaults));
 }
 
-void mr_parts_mark_defaults(MrParts *parts) {
-        parts->has_defaults_mark = true;
+void mr_parts_set_defaults(MrParts *parts, MrDefaults generation) {
+        parts->defaults = generation;
         for (size_t i = 0; i < parts->list->n; i++)
                 mark_defaults(parts, parts->list->items[i].part);
 }
 
+MrDefaults mr_parts_defaults(const MrParts *parts) {
+        return parts->defaults;
+}
+
+void mr_parts_mark_defaults(MrParts *parts) {
+        mr_parts_set_defaults(parts, MR_DEFAULTS_0_9);
+}
+
 bool mr_parts_have_defaults_mark(const MrParts *parts) {
-        return parts->has_defaults_mark;
+        return parts->defaults > MR_DEFAULTS_FORMER;
 }
 
 void mr_parts_guard_drains(MrParts *parts) {

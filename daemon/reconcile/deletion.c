@@ -194,7 +194,7 @@ static MrApproval approval_of(const DeletionFacts *facts, const char *names, con
                             .causes = names};
 }
 
-/* Nobody may be left to answer for a namespace that is deleted. */
+/* A deleted namespace never waits for an approval, because its users may have lost their access. */
 DeletionVerdict deletion_judge(const DeletionFacts *facts, MrArena *arena) {
         const MrTree *asked = mr_deletion_approval(facts->resource);
         const char *listed = mr_tree_get_string(asked, "causes");

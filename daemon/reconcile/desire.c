@@ -9,6 +9,7 @@
 #include "fact-list.h"
 #include "inputs.h"
 #include "internal/observed.h"
+#include "internal/peers.h"
 #include "model/facts-unready.h"
 #include "model/logins.h"
 #include "model/manifests.h"
@@ -256,6 +257,10 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
                 mr_manifests_add_address(desire->wanted, *mr_parts_address_at(desire->parts, i));
         warn_of_kills(facts, desire);
+        if (mr_manifests_admitted(desire->wanted)->n > 0 && document->resource.kind->status &&
+            mr_field_find(document->resource.kind->status, "admits"))
+                mr_tree_set(desire->status, "admits",
+                            mr_pairs_tree(mr_manifests_admitted(desire->wanted)));
         manifests_add_logins(desire->wanted, desire->parts);
         loading.is_unprobed =
                 desire->probes.n > 0 && !mr_facts_view(facts, desire->probes.items[0].name);

@@ -68,6 +68,7 @@ typedef struct MrClaimFact {
         bool lacks_log, has_safe_defaults, is_lent;
         const char *handed_over;
         MrNumber created;
+        int defaults_generation; /* 0 for the first */
 } MrClaimFact;
 
 extern const MrFactField mr_claim_fields[];

@@ -70,6 +70,7 @@
 #define MR_HANDED_OVER_KEY "handed_over"
 /* A flag, which is stored in the same way; see defaults-mark.h. */
 #define MR_SAFE_DEFAULTS_KEY "safe_defaults"
+#define MR_DEFAULTS_GENERATION_KEY "defaults_generation"
 /* A number: when it was created, by the clock that dates the resources. It is for a platform that
  * forgets `held_data` with the resource. */
 #define MR_CREATED_KEY "created"

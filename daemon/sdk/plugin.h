@@ -9,7 +9,7 @@
 #include "protocol.h"
 
 #define MR_PLUGIN_MAGIC 0x4d494c4cU /* "MILL" */
-#define MR_PLUGIN_ABI_MAJOR 17
+#define MR_PLUGIN_ABI_MAJOR 18
 #define MR_PLUGIN_ABI_MINOR 0
 
 typedef struct MrPlugin {

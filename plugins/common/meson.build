@@ -11,6 +11,7 @@ operand_common_sources += effect_sources + files(
   'in-force.c',
   'mirrored.c',
   'objects.c',
+  'peers.c',
   'probe.c',
   'safe-defaults.c',
   'same-settings.c',

@@ -43,18 +43,42 @@ static const char *exclusion(const Mirrored *one, const char *key, const char *f
                                            : NULL;
 }
 
+static bool has_topic(const Mirrored *one, const char *topic, bool in_doubt) {
+        const char *topics = one->topics ?: mr_tree_get_string(one->config, "topics"),
+                   *excluded =
+                           one->excluded ?: exclusion(one, "topics.exclude", "topics.blacklist");
+
+        return matches(topics ?: ".*", topic, in_doubt) &&
+               !matches(excluded ?: ".*[.]replica,__.*", topic, !in_doubt);
+}
+
 bool mirrored_has_topic(const Mirrored *one, const char *topic) {
-        return matches(one->topics ?: mr_tree_get_string(one->config, "topics") ?: ".*", topic, true) &&
-               !matches(one->excluded ?: exclusion(one, "topics.exclude", "topics.blacklist") ?: ".*[.]replica,__.*", topic, false);
+        return has_topic(one, topic, true);
+}
+
+bool mirrored_surely_has_topic(const Mirrored *one, const char *topic) {
+        return !mr_tree_get(one->config, "topic.filter.class") && has_topic(one, topic, false);
+}
+
+bool mirrored_excludes_option(const Mirrored *one, const char *key) {
+        return matches(exclusion(one, "config.properties.exclude", "config.properties.blacklist")
+                               ?: "",
+                       key, false);
 }
 
 bool mirrored_has_option(const Mirrored *one, const char *key) {
         const MrTree *sync = mr_tree_get(one->config, MIRRORED_SYNC);
 
-        return !(sync ? is_off(sync) : one->is_unsynced) &&
-               !matches(exclusion(one, "config.properties.exclude", "config.properties.blacklist")
-                                ?: "",
-                        key, false);
+        return !(sync ? is_off(sync) : one->is_unsynced) && !mirrored_excludes_option(one, key);
+}
+
+char *mirrored_prefix(const Mirrored *one) {
+        const char *policy = mr_tree_get_string(one->config, "replication.policy.class");
+
+        if (policy && !strstr(policy, ".DefaultReplicationPolicy"))
+                return strstr(policy, ".IdentityReplicationPolicy") ? mr_strdup("") : NULL;
+        return mr_strf("%s%s", one->alias,
+                       mr_tree_get_string(one->config, "replication.policy.separator") ?: ".");
 }
 
 bool mirrored_has_defaults(const Mirrored *one) {
@@ -203,13 +227,14 @@ bool mirrored_next(const MrFacts *facts, Mirrored *one) {
                         one->mirror = mr_facts_next_resource(facts, kinds[one->kind], &one->cursor);
                         one->element = 0;
                         if (!one->mirror)
-                                *one = (Mirrored){.kind = one->kind + 1};
+                                *one = (Mirrored){.takes_any = one->takes_any,
+                                                  .kind = one->kind + 1};
                         continue;
                 }
                 one->element++;
                 if ((mirror ? read_mirror(facts, one, spec, mirror)
                             : read_connector(facts, one, spec)) &&
-                    one->source && one->target && !one->mirror->is_deleted)
+                    (one->takes_any || (one->source && one->target)) && !one->mirror->is_deleted)
                         return true;
         }
         return false;

@@ -2,14 +2,16 @@
 
 #include "annotation-rows.h"
 
-#include "bridge-peers.h"
+#include "plugins/common/peers.h"
 #include "rest-tls.h"
 
 const MrAnnotation connect_annotations[] = {
         {REST_TLS_ANNOTATION, .value = "true", .kinds = "KafkaConnect KafkaMirrorMaker2",
          .doc = "its [REST API](connect.md#the-rest-api) needs a client certificate"},
-        {BRIDGE_PEERS_ANNOTATION, .kinds = "KafkaBridge",
-         .doc = "on hosts, further networks that [may connect](http-bridge.md)"},
+        {BRIDGE_NETWORKS_ANNOTATION, .kinds = "KafkaBridge",
+         .doc = "further networks that [may connect](http-bridge.md)"},
+        {BRIDGE_NAMESPACES_ANNOTATION, .kinds = "KafkaBridge",
+         .doc = "in pods, further namespaces that [may connect](http-bridge.md), or `*`"},
         {"strimzi.io/force-rebuild", .kinds = "KafkaConnect", .use = MR_ANNOTATION_ACTION,
          .doc = "in pods, [builds its image](connect.md#building-an-image) again, and is removed"},
         {"strimzi.io/restart", .kinds = "KafkaConnector", .use = MR_ANNOTATION_ACTION,

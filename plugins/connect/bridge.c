@@ -5,12 +5,14 @@
 
 #include <inttypes.h>
 
-#include "bridge-peers.h"
 #include "environment.h"
+#include "plugins/common/peers.h"
+#include "strays.h"
 
 #define SOFTWARE "kafka-bridge"
-#define USUAL_VERSION "1.1.0"
-#define IMAGE "quay.io/strimzi/kafka-bridge:" USUAL_VERSION
+#define USUAL_VERSION "1.3.0"
+#define VERSION_OF_0_9 "1.1.0"
+#define IMAGE "quay.io/strimzi/kafka-bridge:"
 /* A container finds its jars in /opt/SOFTWARE/libs, and the image has them in /opt/strimzi. */
 #define IMAGE_SOFTWARE "strimzi"
 #define MANAGEMENT_ENDPOINT "rest-api-mgmt"
@@ -49,13 +51,33 @@ static void set(Bridge *bridge, const char *key, const char *value) {
         mr_pairs_set(bridge->workers.arena, &bridge->options, key, value);
 }
 
+/* An upgrade of the daemon restarts no node, so pods keep the default image of millrace 0.9. */
+static bool keeps_former_image(const Workers *workers) {
+        const MrNodeFact *node;
+
+        if (!java_is_in_container(workers->facts) ||
+            mr_tree_find(workers->resource->tree, "spec.image", false))
+                return false;
+        for (size_t i = 0; (node = mr_facts_next_node_of(workers->facts, workers->resource, &i));)
+                if (mr_streq(node->version, VERSION_OF_0_9))
+                        return true;
+        return false;
+}
+
 /* The spec has no version, so a host runs the last distribution that its configuration lists. */
 static void choose_software(Workers *workers) {
         const MrTree *list = mr_environment(workers->facts)->host.distributions;
 
         workers->software = java_is_in_container(workers->facts) ? IMAGE_SOFTWARE : SOFTWARE;
         workers->version = USUAL_VERSION;
-        workers->image = IMAGE;
+        if (keeps_former_image(workers)) {
+                workers->version = VERSION_OF_0_9;
+                safe_defaults_advise(workers->parts,
+                                     "its release " VERSION_OF_0_9
+                                     " can log a password (GHSA-p9pv-x3wv-xj3r)",
+                                     "spec.image: " IMAGE USUAL_VERSION);
+        }
+        workers->image = mr_arena_strf(workers->arena, IMAGE "%s", workers->version);
         workers->log_library = LOG_LOG4J2;
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 MrDistribution one = mr_distribution_read(mr_tree_at(list, i));
@@ -184,6 +206,9 @@ static void set_client(Bridge *bridge, const BridgeClient *client, const char *w
 
         if (client)
                 client_add_config(&bridge->workers, &client->config, where, ours, &options);
+        if (mr_streq(where, "spec.consumer") && (!client || client->is_enabled))
+                workers_read_committed(&bridge->workers, MR_DEFAULTS_0_10, "spec.consumer.config",
+                                       "isolation.level", &options);
         workers_provide(&bridge->workers, &options, NULL);
         options_add(bridge->workers.arena, prefix, &options, &bridge->options);
 }
@@ -214,6 +239,22 @@ static int make_options(Bridge *bridge, MrError *err) {
                                        CONSUMER_SESSION_MS);
         set_http(bridge);
         return set_metrics(bridge, err);
+}
+
+/* A bridge asks for no login, and lends its own to each client. On hosts, it also lends its address
+ * to a listener that admits only the platform's machines. */
+static void guard_api(const Workers *workers, const BridgeSpec *spec) {
+        const bool is_in_container = java_is_in_container(workers->facts);
+        const PeersRule rule = {PEERS_OF_BRIDGE, "the bridge", MR_PEER_MACHINES,
+                                is_in_container ? MR_DEFAULTS_0_10 : MR_DEFAULTS_0_9};
+
+        if (is_in_container && !spec->client.login &&
+            !peers_are_named(&rule, workers->resource, workers->facts))
+                return;
+        peers_advise(&rule, workers->resource, workers->facts, workers->parts);
+        const MrStrings peers = peers_of(&rule, workers->resource, workers->facts, workers->arena);
+        if (peers.n > 0)
+                workers_guard_api(workers, peers);
 }
 
 int bridge_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {
@@ -249,7 +290,7 @@ int bridge_desire(const MrResource *resource, const MrFacts *facts, MrDesired *r
                                     &workload);
                 workers_add(workers, &workload);
         }
-        bridge_peers_guard(workers);
+        guard_api(workers, spec);
         workers_end(workers, ret);
         return 0;
 }

@@ -77,6 +77,12 @@ void client_add_source_config(Workers *workers, const Client *client, const char
 /* Copies options, each behind a prefix. */
 void options_add(MrArena *arena, const char *prefix, const MrPairs *from, MrPairs *to);
 
+/* client-access.c */
+
+/* Fills the map with the daemon's access to the client's Kafka. Returns NULL, or why there is none.
+ * That text is empty if a Secret is missing, because the workers then wait for it too. */
+const char *client_access(const Workers *workers, const Client *client, MrTree *access);
+
 /* client-listener.c */
 
 /* Warns if the client, with the `security` options of client_options(), cannot use the listener

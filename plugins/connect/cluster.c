@@ -20,6 +20,9 @@ const EffectRow connect_effects[] = {
          {EFFECT_LOSS, .what = "sinks without a group of their own lose their offsets"}},
         {"@(key|value|header).converter",
          {EFFECT_CLIENTS, .what = "connectors without their own read and write another format"}},
+        {"consumer.isolation.level",
+         {EFFECT_CLIENTS, WHEN_LOSES, "sinks get the messages of aborted transactions",
+          "read_uncommitted", "read_committed"}},
         {"producer.acks",
          {EFFECT_CLIENTS, WHEN_GAINS, "a broker that fails may lose messages of sources", "all",
           "0,1"}},
@@ -115,6 +118,10 @@ static int make_options(const ConnectCluster *cluster, MrPairs *ret, MrError *er
         if (rack)
                 mr_pairs_set(arena, ret, "consumer.client.rack", rack);
         client_add_config(workers, &cluster->home->client.config, cluster->where, ours, ret);
+        /* A mirror has no sinks. */
+        if (workers->resource->kind == &connect_kind)
+                workers_read_committed(workers, MR_DEFAULTS_0_10, "spec.config",
+                                       "consumer.isolation.level", ret);
         client_check_heartbeat(workers->parts, cluster->where, ret, "", 10000);
         client_check_heartbeat(workers->parts, cluster->where, ret, "consumer.",
                                CONSUMER_SESSION_MS);
@@ -165,6 +172,7 @@ int connect_end(const ConnectCluster *cluster, MrDesired *ret, MrError *err) {
                 add_worker(cluster, &tls, i, &options, connect_servers(cluster, ret->status));
         rest_tls_admit_holders(&tls);
         connect_look(&tls, ret);
+        copies_follow(workers, &cluster->home->client);
         workers->is_https = rest_tls_is_served(&tls, workers_node(workers, 0));
         workers_end(workers, ret);
         return 0;

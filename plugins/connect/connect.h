@@ -94,6 +94,8 @@ int connect_guard_group(const ConnectCluster *cluster, MrPairs *options, MrTree 
                         MrError *err) _must_check_;
 /* The bootstrapServers in force, after connect_guard_group() has written `status`. */
 const char *connect_servers(const ConnectCluster *cluster, const MrTree *status);
+/* Of a KafkaConnect or a KafkaMirrorMaker2. */
+const ConnectHome *connect_home(const MrResource *resource);
 /* The topic for offsets that the spec of a KafkaConnect or a KafkaMirrorMaker2 asks for. */
 const char *connect_offsets_topic(MrArena *arena, const MrResource *resource);
 /* Refuses one name for two of the topics. */
@@ -102,6 +104,9 @@ int connect_admit_topics(const MrResource *resource, MrError *err) _must_check_;
 int connect_check_group(const ConnectCluster *cluster, MrError *err) _must_check_;
 /* See MrOperandOps. */
 bool connect_uses(const MrResource *resource, MrEntityName entity);
+
+/* copies.c: keeps the limits of the copies that the workers' mirrors write into `home`. */
+void copies_follow(const Workers *workers, const Client *home);
 
 /* health.c */
 void connect_look(const RestTls *tls, MrDesired *ret);

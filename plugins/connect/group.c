@@ -7,6 +7,7 @@
 
 #include "mirror.h"
 #include "plugins/common/effect.h"
+#include "plugins/common/history.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/common/safe-defaults.h"
 #include "plugins/common/secret-settings.h"
@@ -58,7 +59,7 @@ static void fit_factor(const ConnectCluster *cluster, const char *option, MrPair
         const MrNodeFact *node;
 
         if (mr_pairs_get(options, option) || workers->resource->kind != &connect_kind ||
-            !safe_defaults_apply(workers->resource, workers->facts))
+            !safe_defaults_apply(workers->resource, workers->facts, MR_DEFAULTS_0_9))
                 return;
         const MrResource *kafka = client_next_kafka(workers, &list).kafka;
         int64_t factor = (kafka ? pool_brokers(kafka, workers->facts) : 0) ?: USUAL_FACTOR, told;
@@ -216,24 +217,26 @@ int connect_guard_group(const ConnectCluster *cluster, MrPairs *options, MrTree 
         return stays ? keep_servers(workers, old, options, err) : 0;
 }
 
-static const ConnectHome *home_of(const MrResource *resource) {
+const ConnectHome *connect_home(const MrResource *resource) {
         return resource->kind == &connect_kind ? &((const ConnectSpec *) resource->spec)->home
                                                : mirror_home(resource->spec);
 }
 
 const char *connect_offsets_topic(MrArena *arena, const MrResource *resource) {
-        return name_of(arena, resource, home_of(resource), OFFSETS_TOPIC);
+        return name_of(arena, resource, connect_home(resource), OFFSETS_TOPIC);
 }
 
 /* Only the name counts, because a bootstrap address may lead to any Kafka. */
 bool connect_uses(const MrResource *resource, MrEntityName entity) {
-        if ((resource->kind != &connect_kind && resource->kind != &mirror_kind) ||
-            !mr_streq(entity.kind, "Topic"))
+        if (!mr_streq(entity.kind, "Topic"))
                 return false;
+        if (resource->kind != &connect_kind && resource->kind != &mirror_kind)
+                return resource->kind == &connector_kind &&
+                       mr_streq(history_topic(resource), entity.name);
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const MrTree *kept = mr_tree_find(resource->tree, "status." EFFECT_RECORD, false);
+        const MrTree *kept = mr_tree_find(mr_resource_status(resource), EFFECT_RECORD, false);
         for (size_t i = FIRST_TOPIC; i < N_NAMES; i++)
-                if (mr_streq(name_of(arena, resource, home_of(resource), i), entity.name) ||
+                if (mr_streq(name_of(arena, resource, connect_home(resource), i), entity.name) ||
                     mr_streq(mr_tree_get_string(kept, names[i].option), entity.name))
                         return true;
         return false;
@@ -243,9 +246,9 @@ int connect_admit_topics(const MrResource *resource, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
 
         for (size_t i = FIRST_TOPIC; i < N_NAMES; i++) {
-                const char *name = name_of(arena, resource, home_of(resource), i);
+                const char *name = name_of(arena, resource, connect_home(resource), i);
                 for (size_t k = i + 1; k < N_NAMES; k++)
-                        if (mr_streq(name, name_of(arena, resource, home_of(resource), k)))
+                        if (mr_streq(name, name_of(arena, resource, connect_home(resource), k)))
                                 return mr_fail(err, MR_INVALID, "spec",
                                                "%s and %s are both %s; give each its own topic",
                                                names[i].field, names[k].field, name);
@@ -264,7 +267,7 @@ static bool is_in_use(const Workers *workers, const MrResource *resource, size_t
                 if (mr_streq(mr_tree_get_string(mr_node_told(node), names[i].option), name) &&
                     (!servers ||
                      client_servers_overlap(workers, resource->ns, servers, resource->ns,
-                                            home_of(resource)->client.servers)))
+                                            connect_home(resource)->client.servers)))
                         return true;
         }
         return false;
@@ -287,7 +290,7 @@ static int check_name(const ConnectCluster *cluster, const MrResource *other, si
         bool is_near = mr_streq(other->ns, workers->resource->ns);
 
         /* Its workers may still have a name that has left its spec. */
-        if ((!mr_streq(name, name_of(arena, other, home_of(other), i)) &&
+        if ((!mr_streq(name, name_of(arena, other, connect_home(other), i)) &&
              !is_in_use(workers, other, i, name)) ||
             (!is_near && strstr(name, "${")))
                 return 0;
@@ -314,7 +317,7 @@ static int check_against(const ConnectCluster *cluster, const MrResource *other,
         if ((other->kind == own->kind && mr_streq(other->ns, own->ns) &&
              mr_streq(other->name, own->name)) ||
             !client_servers_overlap(cluster->workers, own->ns, cluster->home->client.servers,
-                                    other->ns, home_of(other)->client.servers))
+                                    other->ns, connect_home(other)->client.servers))
                 return 0;
         for (size_t i = 0; r >= 0 && i < N_NAMES; i++)
                 r = check_name(cluster, other, i, err);

@@ -3,7 +3,6 @@
 #include <inttypes.h>
 
 #include "client.h"
-#include "plugins/common/safe-defaults.h"
 #include "plugins/connect/workers/spec.h"
 
 #define ISOLATION "isolation.level"
@@ -117,18 +116,6 @@ static int make_options(Workers *workers, const Side *side, const char *role, co
         return 0;
 }
 
-/* The copies are written outside any transaction, so they all count as committed. */
-static void read_committed(const Workers *workers, MrPairs *consumer) {
-        if (mr_pairs_get(consumer, ISOLATION))
-                return;
-        if (safe_defaults_apply(workers->resource, workers->facts))
-                mr_pairs_set(workers->arena, consumer, ISOLATION, "read_committed");
-        else
-                safe_defaults_advise(workers->parts,
-                                     "the mirror copies the messages of aborted transactions",
-                                     "spec.consumer.config." ISOLATION ": read_committed");
-}
-
 static MrStrings arguments_of(const Workers *workers, const LegacySpec *spec) {
         MrArena *arena = workers->arena;
         const char *const words[] = {
@@ -196,7 +183,8 @@ int legacy_mirror_desire(const MrResource *resource, const MrFacts *facts, MrDes
                                  err);
         if (r < 0)
                 return r;
-        read_committed(&workers, &consumer);
+        workers_read_committed(&workers, MR_DEFAULTS_0_9, "spec.consumer.config", ISOLATION,
+                               &consumer);
         client_check_heartbeat(ret->parts, "spec.consumer", &consumer, "", CONSUMER_SESSION_MS);
         for (int64_t i = 0; i < spec->workers.replicas; i++) {
                 MrWorkload workload = workers_workload(&workers, i);

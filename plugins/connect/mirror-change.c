@@ -1,6 +1,6 @@
 /* Connect keeps the offsets of a mirror under the names of its connectors, which have both aliases.
- * The policy names the copies of the topics. A change of either waits for an approval, and the
- * connectors meanwhile keep their names and these options. */
+ * The policy names the copies of the topics. A change of either, or of the source, waits for an
+ * approval, and the connectors meanwhile keep their names and these options. */
 
 #include "mirror.h"
 
@@ -8,9 +8,11 @@
 
 #include "plugins/common/effect.h"
 #include "plugins/common/java/classes.h"
+#include "plugins/common/mirrored.h"
 
 #define SOURCE_ALIAS "source.cluster.alias"
 #define SOURCE_SERVERS "source.cluster." SERVERS_OPTION
+#define SOURCES "sources" /* in EFFECT_RECORD: connector → the servers in the spec */
 #define RENAMED "the mirror goes on in other topics, which lack what it has copied"
 #define SYNCS "the mirror forgets how to translate the offsets of groups"
 
@@ -30,9 +32,6 @@ const EffectRow mirror_effects[] = {
         {},
 };
 
-static const Effect other_source = {
-        EFFECT_CLIENTS,
-        .what = "if that is another Kafka, the mirror keeps its offsets and may skip messages"};
 static const Effect other_mirror = {
         EFFECT_CLIENTS, .what = "if its source is the same Kafka, it copies all messages again"};
 
@@ -81,7 +80,41 @@ static void pick(MrArena *arena, const MrPairs *options, bool with_row, MrPairs 
                                      class_current(options->items[i].value));
 }
 
-static void guard(const Workers *workers, const char *name, MirrorConnector *connector) {
+Hiding mirror_source_change(MrArena *arena, const MrFacts *facts, const char *ns, const MrTree *old,
+                            const MrPairs *config) {
+        static const Effect effect = {
+                EFFECT_HIDES,
+                .what = "if that is another Kafka, the mirror keeps its offsets and may skip "
+                        "messages; give such a source another alias"};
+        const char *from = mr_tree_get_string(old, SOURCE_SERVERS),
+                   *to = mr_pairs_get(config, SOURCE_SERVERS);
+
+        if (!to || !client_may_move(facts, ns, from, to))
+                return (Hiding){};
+        const MrResource *kafka = mirrored_kafka(facts, ns, from);
+        if (kafka && kafka == mirrored_kafka(facts, ns, to))
+                return (Hiding){};
+        return (Hiding){effect_text(arena, &effect, "the source", from, to),
+                        mr_arena_strf(arena, "%s\n%s", from, to)};
+}
+
+static Hiding joined(MrArena *arena, Hiding a, Hiding b) {
+        if (!a.text || !b.text)
+                return a.text ? a : b;
+        return (Hiding){mr_arena_strf(arena, "%s; %s", a.text, b.text),
+                        mr_arena_strf(arena, "%s\n%s", a.identity, b.identity)};
+}
+
+/* On hosts, the addresses of a Kafka's service change with its brokers. So only an edit of the
+ * spec counts, if the status has the servers that it had. */
+static const char *recorded_source(const Workers *workers, const char *name) {
+        return mr_tree_get_string(mr_tree_find(mr_resource_status(workers->resource),
+                                               EFFECT_RECORD "." SOURCES, false),
+                                  name);
+}
+
+/* Returns whether a change waits. */
+static bool guard(const Workers *workers, const char *name, MirrorConnector *connector) {
         const MrTree *old = config_of(workers, name);
         MrArena *arena = workers->arena;
         MrPairs options = mr_pairs_of(arena, old), from = {}, to = {};
@@ -89,13 +122,6 @@ static void guard(const Workers *workers, const char *name, MirrorConnector *con
         const char *mirror = mr_arena_strf(arena, "the mirror from %s",
                                            mr_pairs_get(&options, SOURCE_ALIAS) ?: name);
 
-        if (client_may_move(workers->facts, workers->resource->ns,
-                            mr_pairs_get(&options, SOURCE_SERVERS),
-                            mr_pairs_get(&connector->config, SOURCE_SERVERS)))
-                effect_state(workers->parts, &other_source,
-                             mr_arena_strf(arena, "the source of %s", mirror),
-                             mr_pairs_get(&options, SOURCE_SERVERS),
-                             mr_pairs_get(&connector->config, SOURCE_SERVERS));
         pick(arena, &options, true, &from);
         pick(arena, &connector->config, true, &to);
         Hiding change = effects_compare(workers->parts, mirror_effects,
@@ -106,8 +132,14 @@ static void guard(const Workers *workers, const char *name, MirrorConnector *con
                                               &effect_row(mirror_effects, SOURCE_ALIAS)->effect,
                                               "the name of a connector", name, connector->name),
                                   mr_arena_strf(arena, "%s\n%s", name, connector->name)};
+        const char *recorded = recorded_source(workers, name);
+        if (!recorded || client_may_move(workers->facts, workers->resource->ns, recorded,
+                                         connector->written_source))
+                change = joined(arena, change,
+                                mirror_source_change(arena, workers->facts, workers->resource->ns,
+                                                     old, &connector->config));
         if (!change.text || !effect_wait(workers->parts, workers->facts, mirror, change, NULL))
-                return;
+                return false;
         pick(arena, &connector->config, false, &from);
         connector->config = from;
         /* With its old offsets, it would skip messages of another source. */
@@ -115,12 +147,24 @@ static void guard(const Workers *workers, const char *name, MirrorConnector *con
                                   !mr_streq(mr_pairs_get(&options, SOURCE_SERVERS),
                                             mr_pairs_get(&from, SOURCE_SERVERS));
         connector->name = name;
+        return true;
 }
 
-void mirror_guard_state(const Workers *workers, MirrorConnectors *connectors) {
+/* A source is recorded once its connector runs with it. */
+void mirror_guard_state(const Workers *workers, MirrorConnectors *connectors, MrTree *status) {
         for (size_t i = 0; !workers->resource->is_deleted && i < connectors->n; i++) {
-                const char *name = present_name(workers, connectors, &connectors->items[i]);
-                if (name)
-                        guard(workers, name, &connectors->items[i]);
+                MirrorConnector *one = &connectors->items[i];
+                const char *name = present_name(workers, connectors, one),
+                           *servers = mr_pairs_get(&one->config, SOURCE_SERVERS);
+                const bool runs =
+                        name && !guard(workers, name, one) &&
+                        mr_streq(mr_tree_get_string(config_of(workers, name), SOURCE_SERVERS),
+                                 servers);
+                const char *source =
+                        runs ? one->written_source : recorded_source(workers, one->name);
+                if (source)
+                        mr_tree_set_string(
+                                mr_tree_need_map(mr_tree_need_map(status, EFFECT_RECORD), SOURCES),
+                                one->name, source);
         }
 }

@@ -169,7 +169,8 @@ void mirror_check_connector(MrParts *parts, const char *where, const char *class
 
 MrPairs mirror_checkpoint_config(const Workers *workers, const Mirror *mirror) {
         const ConnectorSpec *source = mirror->connectors[MIRROR_SOURCE];
-        bool follows = source && safe_defaults_apply(workers->resource, workers->facts);
+        bool follows =
+                source && safe_defaults_apply(workers->resource, workers->facts, MR_DEFAULTS_0_9);
         MrPairs config = {};
 
         for (size_t i = 0; follows && i < source->config.n; i++) {

@@ -181,6 +181,9 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
                                                roles[role].class),
                         .where = field_of(arena, i, role),
                         .tree = mr_tree_get(tree, roles[role].field),
+                        .written_source = mr_pairs_get(&mirror->connectors[role]->config,
+                                                       "source.cluster." SERVERS_OPTION)
+                                                  ?: source->home.client.servers,
                         .refusal = loops_refusal(workers->resource, workers->facts, i),
                 };
                 options_add(arena, "", &shared, &connector->config);
@@ -244,7 +247,7 @@ int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *r
                 r = mirror_connectors(&workers, spec, &connectors, err);
         if (r < 0)
                 return r;
-        mirror_guard_state(&workers, &connectors);
+        mirror_guard_state(&workers, &connectors, ret->status);
         ConnectCluster cluster = {.workers = &workers,
                                   .home = mirror_home(spec),
                                   .where = path_of(workers.arena, spec, mirror_home_cluster(spec)),

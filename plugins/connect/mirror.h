@@ -36,13 +36,14 @@ typedef struct MirrorSpec {
 } MirrorSpec;
 
 typedef struct MirrorConnector {
-        const char *name;    /* "a->b.MirrorSourceConnector" */
-        const char *class;   /* with its package */
-        const char *where;   /* "spec.mirrors[0].sourceConnector" */
-        MrPairs config;      /* plain text, without name, connector.class and tasks.max */
-        const MrTree *tree;  /* its fields in the document: tasksMax, state, autoRestart … */
-        bool keeps_config;   /* as in Connector */
-        const char *refusal; /* why it must not be created, or NULL */
+        const char *name;   /* "a->b.MirrorSourceConnector" */
+        const char *class;  /* with its package */
+        const char *where;  /* "spec.mirrors[0].sourceConnector" */
+        MrPairs config;     /* plain text, without name, connector.class and tasks.max */
+        const MrTree *tree; /* its fields in the document: tasksMax, state, autoRestart … */
+        const char *written_source; /* its servers, as the spec has them */
+        bool keeps_config;          /* as in Connector */
+        const char *refusal;        /* why it must not be created, or NULL */
 } MirrorConnector;
 
 typedef struct MirrorConnectors {
@@ -60,7 +61,10 @@ const MirrorCluster *mirror_target(const MirrorSpec *spec, const Mirror *mirror)
 /* mirror-change.c */
 extern const EffectRow mirror_effects[];
 /* Takes back the changes that wait for an approval. */
-void mirror_guard_state(const Workers *workers, MirrorConnectors *connectors);
+void mirror_guard_state(const Workers *workers, MirrorConnectors *connectors, MrTree *status);
+/* The change, if `config` may lead a connector that runs with `old` to another source. */
+Hiding mirror_source_change(MrArena *arena, const MrFacts *facts, const char *ns, const MrTree *old,
+                            const MrPairs *config);
 
 /* mirror-check.c. `of_source` is the path of the mirror's source cluster. */
 void mirror_check(const Workers *workers, const MirrorSpec *spec, size_t i, const char *of_source);

@@ -4,11 +4,11 @@
 #include "annotation-rows.h"
 
 #include "access.h"
-#include "bridge-peers.h"
 #include "bridge.h"
 #include "legacy-mirror.h"
 #include "loops.h"
 #include "mirror.h"
+#include "plugins/common/peers.h"
 #include "sdk/java.h"
 #include "written.h"
 
@@ -39,8 +39,8 @@ static int admit(const MrResource *resource, const void *spec _unused_, MrError 
                 r = connect_admit_topics(resource, err);
         if (r >= 0 && is_connect)
                 r = rest_tls_check(resource, err);
-        if (r >= 0 && resource->kind == &bridge_kind)
-                r = bridge_peers_admit(resource, err);
+        if (r >= 0)
+                r = peers_admit(resource, err);
         if (r >= 0)
                 r = loops_admit(resource, err);
         return r < 0 ? r : access_check_fields(resource, err);

@@ -3,6 +3,7 @@
 #include "plugins/kafka/annotation-rows.h"
 
 #include "internal/kafka-rules.h"
+#include "plugins/common/peers.h"
 
 const MrAnnotation kafka_annotations[] = {
         {"millrace.io/new-secrets", .value = "true",
@@ -12,6 +13,12 @@ const MrAnnotation kafka_annotations[] = {
         {"millrace.io/dedicated-issuer", .value = "true", .kinds = "Kafka",
          .doc = "declares that the [issuers' CAs](issuers.md#a-shared-ca) sign only for this "
                 "cluster"},
+        {JMX_NETWORKS_ANNOTATION, .kinds = "Kafka KafkaConnect KafkaMirrorMaker2 KafkaMirrorMaker",
+         .doc = "further networks that may reach its [JMX port](kafka-metrics.md#open-a-jmx-port)"},
+        {JMX_NAMESPACES_ANNOTATION,
+         .kinds = "Kafka KafkaConnect KafkaMirrorMaker2 KafkaMirrorMaker",
+         .doc = "in pods, further namespaces that may reach its [JMX "
+                "port](kafka-metrics.md#open-a-jmx-port), or `*`"},
         {MR_TASK_ANNOTATION, .kinds = "KafkaRebalance", .use = MR_ANNOTATION_ACTION,
          .doc = "`approve`, `stop` or `refresh` for its [proposal](scaling.md#kafkarebalance)"},
         {"strimzi.io/next-node-ids", .kinds = "KafkaNodePool",

@@ -1,6 +1,7 @@
 /* The Kafka operand, and which function serves which of its kinds. */
 
 #include "plugin.h"
+#include "plugins/common/peers.h"
 #include "plugins/kafka/annotation-rows.h"
 
 #include "access.h"
@@ -53,6 +54,8 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
                 r = java_admit(resource, err);
         if (r >= 0)
                 r = access_check_fields(resource, err);
+        if (r >= 0)
+                r = peers_admit(resource, err);
         if (r >= 0)
                 r = policy_admit(resource, err);
         if (r >= 0)

@@ -43,7 +43,8 @@ add_features() {
                 metricsConfig: {type: "jmxPrometheusExporter", valueFrom: {configMapKeyRef: {name: "rules", key: "rules.yaml"}}},
                 livenessProbe: {periodSeconds: 7, failureThreshold: 20}, readinessProbe: {periodSeconds: 3, timeoutSeconds: 20}}}}')" &&
                 merge knp/dual-role "$(jq -n '{spec: {resources: {requests: {cpu: "100m", memory: "256Mi"}, limits: {cpu: "1500m", memory: "1Gi"}},
-                jvmOptions: {"-Xms": "64m", "-Xmx": "272m", "-XX": {TieredStopAtLevel: "1"}, javaSystemProperties: [{name: "a.b", value: "c"}]},
+                jvmOptions: {"-Xms": "64m", "-Xmx": "272m", "-XX": {TieredStopAtLevel: "1"}, javaSystemProperties: [{name: "a.b", value: "c"},
+                {name: "a.password", value: "CANARY"}]},
                 template: {pod: {tolerations: [{key: "dedicated", value: "kafka", effect: "NoSchedule"}], affinity: {nodeAffinity: {
                 requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: "disk", operator: "Exists"}]}]}}}}}}}')" &&
                 apply user my-user tls
@@ -51,10 +52,10 @@ add_features() {
 limit() { in_pod "cat /sys/fs/cgroup/$1 2>/dev/null || cat /sys/fs/cgroup/$2" | cut -d' ' -f1; } # FILE-OF-V2 FILE-OF-V1
 java_arguments() { in_pod 'tr "\0" " " </proc/1/cmdline'; }
 scrape() { curl -sf "http://$(jsonpath "$pod" '{.status.podIP}'):9404/metrics"; }
-# As a client that is no part of Kubernetes. No certificate names the machines.
+# As a client that is no part of Kubernetes. It verifies the address of the machine.
 from_outside() { # CMD...
         local bootstrap=10.200.0.11:$(jsonpath service/my-cluster-kafka-outside-bootstrap '{.spec.ports[0].nodePort}')
-        "$@" "${trusting[@]}" -X ssl.endpoint.identification.algorithm=none
+        "$@" "${trusting[@]}" -X ssl.endpoint.identification.algorithm=https
 }
 passes_outside() { from_outside round_trip -X "ssl.certificate.location=$scratch/user.crt" -X "ssl.key.location=$scratch/user.key"; }
 request_cpu() { merge knp/dual-role "{\"spec\": {\"resources\": {\"requests\": {\"cpu\": \"$1\"}}}}"; }
@@ -72,12 +73,14 @@ check "the container has the CPU limit" prints 150000 limit cpu.max cpu/cpu.cfs_
 for argument in -Xmx272m -XX:TieredStopAtLevel=1 -Da.b=c; do
         check "Java runs with $argument" says " $argument " java_arguments
 done
+check "a password is on no command line and in no ConfigMap" lacks CANARY -- eval 'java_arguments && kubectl get configmaps,statefulsets,pods -o yaml'
+check "Java gets that password from a file" eval 'says " @/etc/millrace/node/java.options" java_arguments && says a.password=CANARY in_pod "cat /etc/millrace/node/java.options"'
 check "the broker logs at the spec's level" wait_for 30 "a line" says " DEBUG " kubectl logs "$pod" -c kafka
 check "the broker serves the metrics of the spec's rule" wait_for 30 "the metric" says test_uptime scrape
 check "the daemon serves the cluster's metrics" wait_for 30 "the metric" eval 'metrics | grep "^millrace_resource_nodes_ready{.*my-cluster.*} 1$"'
 check "the pod has the health checks of the spec" eval 'pod_has "containers[0].livenessProbe.periodSeconds" 7 && pod_has "containers[0].readinessProbe.periodSeconds" 3'
 must "the user gets its certificate" eval 'kubectl wait kafkauser/my-user --for=condition=Ready --timeout=240s && save my-user user.crt && save my-user user.key'
-check "an outside client writes and reads through a node port" passes_outside
+check "an outside client writes and reads through a node port" wait_for 180 "the certificate" passes_outside
 check "that listener refuses a client without a certificate" refuses "SSL alert" from_outside kcat -L -m 5
 
 before=$(processes)

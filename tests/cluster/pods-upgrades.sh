@@ -6,7 +6,7 @@
 commits=${MILLRACE_UPGRADE_FROM:-$("$(dirname "$0")/../stack/earlier" --list)}
 # The world has no network for these builds. upgrade_from reports a failure.
 for commit in $commits; do "$(dirname "$0")/../stack/earlier" "$commit" >/dev/null; done
-MILLRACE_VERSIONS="3.9.1 4.3.1 4.3.2"
+MILLRACE_VERSIONS="3.9.1 4.3.1 4.3.2 bridge-4.3.1"
 . "$(dirname "$0")/../worlds/installed.sh"
 . "$worlds/../stack/upgrades.sh"
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# With a rack, each role spreads over the zones, and a quorum in one zone or on one machine gets a warning.
+# With or without a rack, each role spreads over the zones, and a quorum in one zone or on one machine gets a warning.
 # The API server, its controllers and the scheduler are real. This script plays the kubelets.
 # level: gate-kubernetes
 . "$(dirname "$0")/../worlds/api-server.sh"
@@ -47,6 +47,8 @@ check "each zone gets one of the brokers that vote" soon prints abc zones_of mix
 three="replicas: 3, storage: {type: ephemeral}, resources: {requests: {cpu: 1, memory: 2Gi}}"
 must "the sets of a cluster with ZooKeeper are valid" planned old < <(kafka "version: 3.9.1, $three" "zookeeper: {$three}")
 check "each zone gets one member of ZooKeeper" soon prints abc zones_of old strimzi.io/name=c-zookeeper
+must "the sets without a rack are valid" planned plain < <(kafka | sed 's/rack: {[^}]*}, //'; three brokers broker; three voters controller)
+check "each zone gets one controller without a rack" soon prints abc zones_of plain $controllers
 own="topologySpreadConstraints: [{topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {strimzi.io/name: c-kafka}}}]"
 must "the sets with a user's constraints are valid" planned own < <(kafka; three brokers broker; three voters controller "$own")
 check "a user's constraints replace the spread over zones" soon prints aaa zones_of own $controllers

@@ -147,8 +147,8 @@ edit "another alias of a target loses the syncs" 1 connector 'target.cluster.ali
 syncs='offset-syncs.topic.location: target'
 edit "syncs in the target outlast its alias" 0 connector "$syncs, target.cluster.alias: a" "$syncs, target.cluster.alias: b" "$quiet"
 edit "the missing alias of a source had no offsets" 0 connector '' 'source.cluster.alias: a' "$quiet"
-edit "a connector that reads its workers' Kafka is a loop" 0 connector "$from: 'd:1'" "$from: 'c:1'" '^warning .*source is the target' '^warning .*another Kafka'
-edit "a connector of named topics is no loop" 0 connector "$from: 'd:1'" "$from: 'c:1', topics: t" '!source is the target'
+edit "a connector that reads its workers' Kafka is a loop" 1 connector "$from: 'd:1'" "$from: 'c:1'" '^warning .*source is the target' '^approval .*another Kafka'
+edit "a connector of named topics is no loop" 1 connector "$from: 'd:1'" "$from: 'c:1', topics: t" '!source is the target'
 both() { # OPTIONS of the way back
         connector "$from: 'd:1', source.cluster.alias: d, target.cluster.alias: c" && workers '' d
         [ -z "$1" ] || resource KafkaConnector back "class: MirrorSource, config: {$from: 'c:1', $1}" d

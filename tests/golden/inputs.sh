@@ -121,7 +121,7 @@ refuses "an unknown field in a peer is refused" "matchLabel: unknown" < <(kafka 
 refuses "ssl in place of tls is refused" "write tls" < <(connect "ssl: {trustedCertificates: []}")
 
 prints "the source of a mirror keeps its security options" "source.cluster.security.protocol: SASL_SSL" \
-        "source.cluster.sasl.mechanism: AWS_MSK_IAM" '!warning' < <(mirror "config: {security.protocol: SASL_SSL, sasl.mechanism: AWS_MSK_IAM}")
+        "source.cluster.sasl.mechanism: AWS_MSK_IAM" '!warning: spec' < <(mirror "config: {security.protocol: SASL_SSL, sasl.mechanism: AWS_MSK_IAM}")
 prints "an option does not turn off the tls of a source" "source.cluster.security.protocol: SSL" "security.protocol is ignored" \
         < <(mirror "tls: {}, config: {security.protocol: PLAINTEXT}")
 plans "an ignored security option names its remedy" "whose type custom takes" '!itself' < <(connect "config: {sasl.mechanism: PLAIN}")

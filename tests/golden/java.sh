@@ -40,7 +40,7 @@ shows "Kaniko's options become Buildah's" kubernetes build-option 'buildah push 
 shows "the launcher supplies Strimzi's config provider" kubernetes provider-jar MILLRACE_SUPPLY 'automountServiceAccountToken: true'
 shows "a pool's broker gets Strimzi's config provider and a token" kubernetes broker-classes MILLRACE_SUPPLY 'automountServiceAccountToken: true'
 shows "pods get the ServiceAccount token that their spec names" kubernetes account-token 'automountServiceAccountToken: true' '!Token: false'
-shows "the ServiceAccount token restarts no pod at an upgrade" kubernetes account-token 'fingerprint: "?e5d55024482b4c30'
+shows "the ServiceAccount token restarts no pod at an upgrade" kubernetes account-token 'fingerprint: "?f309198703f0dabe'
 sed '$a\  template: {pod: {automountServiceAccountToken: false}}' tests/golden/java/account-token.yaml >"$scratch/declined.yaml"
 folder=$scratch shows "a template can decline the ServiceAccount token" kubernetes declined 'automountServiceAccountToken: false'
 shows "a template can ask for the token and a projected volume" kubernetes pod-volumes 'Token: true' 'serviceAccountToken:' \
@@ -57,7 +57,7 @@ shows "in the namespace default, a user's image runs as Strimzi's user" openshif
 shows "an image without a version gets settings for both log libraries" kubernetes own-image \
         '-Dlog4j.configuration=' 'log4j.rootLogger=WARN' '-Dlog4j2.configurationFile=' 'rootLogger.level=WARN'
 
-# These plans see no nodes. A resource without a version keeps the release of its nodes, which was 4.3.1.
+# These plans see no nodes, so the files name what a running resource keeps: its release, its image and its isolation level.
 folder=$scratch
 while read -r platform name fingerprint; do
         file=tests/golden/java/$name.yaml

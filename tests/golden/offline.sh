@@ -68,7 +68,7 @@ EOF
 told() { # PLATFORM FORMAT: what it says, and what of that nobody should read
         as_nobody ./millctl plan --platform "$1" -f careless.yaml -o "$2" >"$scratch/careless" 2>&1 || tail -n 3 "$scratch/careless"
         grep -m 1 -E 'sesame|b3BlbiBzZXNhbWU|PRIVATE' "$scratch/careless"
-        [ "$2" != manifests ] || grep -q 'my.plugin.password=(masked c/my.plugin.password)' "$scratch/careless" || echo "the setting is missing"
+        [ "$2" != manifests ] || grep -qE 'my.plugin.password(=|":")\(masked ' "$scratch/careless" || echo "the setting is missing"
 }
 
 for platform in rhel-baremetal kubernetes openshift; do

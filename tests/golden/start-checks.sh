@@ -19,7 +19,7 @@ plan() { "$build/millctl" plan --platform kubernetes -f - "$@" 2>&1; }
 warns() { # PATTERN|- WHAT: of the spec on the standard input
         local output found
         output=$(plan) || { verdict "$2" "$output"; return; }
-        found=$(grep 'warning: ' <<<"$output" | grep -vE 'default.replication.factor|expects no issuer|Kafka lacks|ANONYMOUS|CVE-')
+        found=$(grep 'warning: ' <<<"$output" | grep -vE 'default.replication.factor|expects no issuer|Kafka lacks|ANONYMOUS|CVE-|are unchecked')
         if [ "$1" = - ]; then
                 verdict "no warning: $2" "$found"
         else
@@ -233,7 +233,7 @@ verdict "a node gets no rules that end its JVM" "$(with_rules '{rules: [ruin]}' 
 reporters() { with_rules '{}' connect "$exporter, config: {metric.reporters: com.example.A, producer.metric.reporters: com.example.B}" | plan -o manifests; }
 verdict "workers with their own reporters keep JmxReporter" "$(diff <(reporters | grep -c '^ *[a-z.]*metric.reporters=com.example.[AB],org.*JmxReporter$') - <<<2)"
 # The fingerprint is that of the same spec without JmxReporter in its file.
-verdict "JmxReporter restarts no worker" "$(reporters | grep -o 'fingerprint: .\{16\}' | diff - <(echo fingerprint: 97b1730007d02d10))"
+verdict "JmxReporter restarts no worker" "$(reporters | grep -o 'fingerprint: .\{16\}' | diff - <(echo fingerprint: fc8d3d4feae86552))"
 
 # --- mirrors
 

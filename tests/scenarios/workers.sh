@@ -1,5 +1,5 @@
-# Connect's workers: credentials, mounts and variables, a roll, a group that is taken, and a mirror. On a host, also the closed REST
-# port, a crash, a new password and a bridge. In pods, also the support bundle.
+# Connect's workers: credentials, mounts and variables, an aborted transaction, a roll, a group that is taken, and a mirror. On a
+# host, also the closed REST port, a crash, a new password and a bridge. In pods, also the support bundle.
 # worlds: one-host installed
 # needs: secured
 # leaves: cluster
@@ -82,10 +82,7 @@ test_bundle() {
 }
 
 test_bridge() {
-        local libs=$(root_of h1)/opt/bridge/libs
-        mkdir -p "$libs" && cp "$MILLRACE_TEST_CACHE/dist/kafka-$release/libs"/{kafka-clients,slf4j-api}-[0-9]*.jar "$libs"
-        javac -proc:none -cp "$libs/*" -d "$scratch/classes" "$worlds/../stack/Bridge.java" && jar cf "$libs/bridge.jar" -C "$scratch/classes" .
-        configure hostd "- software: kafka-bridge" "  version: 1.0.0" "  directory: /opt/bridge" >/dev/null
+        bridge_install >/dev/null
         apply object KafkaBridge b "spec: {$(by_mtls my-cluster), $heap, http: {port: 8090}}" >/dev/null
         must "a stand-in for the bridge runs from its distribution" settles_as kafkabridge/b
         topics_at() { "$1" curl -sSf "$(field kafkabridge/b .status.url)/topics"; } # h1|client
@@ -101,6 +98,9 @@ check "a source connector that uses a variable and a mounted ConfigMap becomes r
         'class: FileStreamSource, config: {topic: "${strimzienv:TOPIC}", file: /opt/kafka/external-configuration/in/lines}'
 check "a sink connector that uses a mounted Secret becomes ready" put_connector sink 'class: FileStreamSink, config: {topics: lines, file: "${strimzidir:/mnt/where:file}"}'
 must "lines go from the source's file to the sink's" gets_all written out
+must "a transaction is aborted" client python3 -B "$worlds/../stack/transactions.py" abort "$bootstrap" lines
+check "the topic has its message" says t read_all lines -X isolation.level=read_uncommitted
+check "the sink leaves that message out" eval 'flows && lacks -x t -- written out'
 check "the cluster settles with running workers" settles
 on_hosts || test_bundle
 

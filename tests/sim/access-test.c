@@ -1,5 +1,5 @@
 /* KafkaAccess: the Secret of an application follows its cluster and its user. The expected keys and
- * listeners come from the source of Strimzi's Access Operator. */
+ * listeners come from the source of Strimzi's Access Operator, which however prefers no TLS. */
 
 #include "access-cluster.h"
 
@@ -36,11 +36,30 @@ static void the_secret_has_only_the_keys_of_its_user_and_listener(void **state _
         assert_listener(sim, "tls");
         assert_copied(sim, "ssl.keystore.key", "t", "user.key");
         change(sim, ACCESS(IN_SHOP, OF("")));
+        assert_keys(sim, "a",
+                    CONNECTION
+                    "provider security.protocol securityProtocol ssl.truststore.crt type");
+        assert_listener(sim, "tls");
+        change(sim, ACCESS(IN_SHOP, OF(", listener: plain")));
         assert_keys(sim, "a", CONNECTION "provider security.protocol securityProtocol type");
         assert_listener(sim, "plain");
         change(sim, ACCESS(IN_SHOP, OF(", listener: aout") AS("s")));
         assert_value(sim, "security.protocol", "SASL_PLAINTEXT");
         assert_listener(sim, "aout");
+}
+
+static void a_new_secret_prefers_tls_if_it_can_log_in_there(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(CLUSTER ACCESS(IN_SHOP, OF("")));
+
+        assert_listener(sim, "plain");
+        assert_true(store_delete(sim->store, "KafkaAccess", "shop", "a", NULL) >= 0);
+        sim_patch(
+                sim, "Kafka", "c",
+                "spec: {kafka: {listeners: [{name: plain, port: 9092, type: internal, tls: false}, "
+                "{name: tls, port: 9093, type: internal, tls: true}]}}");
+        settle(sim);
+        change(sim, ACCESS(IN_SHOP, OF("")));
+        assert_listener(sim, "tls");
 }
 
 static void the_secret_follows_a_new_password_and_new_brokers(void **state _unused_) {
@@ -209,21 +228,22 @@ static size_t brokers_without(Sim *sim, const char *listener) {
         return n;
 }
 
-static void the_secret_moves_to_a_new_listener_only_when_all_brokers_have_it(
-        void **state _unused_) {
+static void the_secret_moves_to_a_new_listener_only_when_asked(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(SHOP);
         int n_waits = 0;
 
         sim_patch(sim, "Kafka", "c",
-                  WITH_LISTENER("}, {name: first, port: 9096, type: internal, tls: false, "
+                  WITH_LISTENER("}, {name: first, port: 9096, type: internal, tls: true, "
                                 "authentication: {type: scram-sha-512}"));
         for (sim_run(sim, SIM_SEC); brokers_without(sim, "FIRST-9096") > 0; sim_run(sim, SIM_SEC)) {
-                assert_value(sim, "security.protocol", "SASL_SSL");
+                assert_listener(sim, "scram");
                 assert_true(++n_waits < 900);
         }
         assert_true(n_waits > 1);
         settle(sim);
         sim_run(sim, 20 * SIM_SEC);
+        assert_listener(sim, "scram");
+        change(sim, ACCESS(IN_SHOP, OF(", listener: first") AS("s")));
         assert_listener(sim, "first");
         assert_status(sim, "conditions[Ready].status", "True");
 }
@@ -308,6 +328,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_password_comes_with_the_address_and_the_ca),
                 cmocka_unit_test(the_secret_has_only_the_keys_of_its_user_and_listener),
+                cmocka_unit_test(a_new_secret_prefers_tls_if_it_can_log_in_there),
                 cmocka_unit_test(the_secret_follows_a_new_password_and_new_brokers),
                 cmocka_unit_test(a_copy_exists_only_while_its_user_consents),
                 cmocka_unit_test(the_plan_of_a_large_file_shows_a_revocation),
@@ -317,7 +338,7 @@ int main(void) {
                 cmocka_unit_test(a_waiting_secret_keeps_no_former_user_and_follows_the_ca),
                 cmocka_unit_test(a_renamed_or_deleted_resource_leaves_no_secret),
                 cmocka_unit_test(the_secret_of_another_resource_is_neither_changed_nor_deleted),
-                cmocka_unit_test(the_secret_moves_to_a_new_listener_only_when_all_brokers_have_it),
+                cmocka_unit_test(the_secret_moves_to_a_new_listener_only_when_asked),
                 cmocka_unit_test(the_secret_keeps_a_listener_until_the_roll_changes_it),
                 cmocka_unit_test(the_secret_follows_a_listener_that_keeps_its_name_in_kafka),
                 cmocka_unit_test(nodes_switch_to_a_new_ca_only_when_the_secret_has_it),

@@ -1,10 +1,11 @@
-"""transactions.py hang|busy HOST:PORT TOPIC
+"""transactions.py hang|busy|abort HOST:PORT TOPIC
 
 Transactional producers for partition 0 of a topic, whose leader is at that address. All their records are dated 2001.
 
-hang  writes one record and does not tell the coordinator, like a write that arrives after its transaction has ended.
-      The broker needs transaction.partition.verification.enable=false, which is how Kafka before 3.6 behaves.
-busy  commits overlapping transactions until it is killed, so that one is always open. It prints a line for each.
+hang   writes one record and does not tell the coordinator, like a write that arrives after its transaction has ended.
+       The broker needs transaction.partition.verification.enable=false, which is how Kafka before 3.6 behaves.
+busy   commits overlapping transactions until it is killed, so that one is always open. It prints a line for each.
+abort  writes one record, and aborts its transaction.
 """
 import itertools
 import socket
@@ -65,17 +66,23 @@ class Producer:
              -30)
         self.sequence += 1
 
-    def commit(self):
-        call(self.coordinator, 26, 1, self.name + self.id_and_epoch + b"\1", 4)
+    def end(self, commits):
+        call(self.coordinator, 26, 1, self.name + self.id_and_epoch + bytes([commits]), 4)
 
 
 def main(mode, leader, topic):
     if mode == "hang":
         Producer(leader, topic).write(topic)
         return
+    if mode == "abort":
+        producer = Producer(leader, topic)
+        producer.add(topic)
+        producer.write(topic)
+        producer.end(commits=False)
+        return
     for producer in itertools.cycle([Producer(leader, f"{topic}-{number}") for number in (1, 2)]):
         if producer.sequence:
-            producer.commit()
+            producer.end(commits=True)
             print("committed", flush=True)
         producer.add(topic)
         producer.write(topic)

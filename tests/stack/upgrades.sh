@@ -4,6 +4,8 @@
 #   upgrade        installs this version over it
 #   upgraded       more checks, or nothing
 . "$worlds/../stack/applications.sh"
+. "$worlds/../stack/tenants.sh"
+. "$worlds/../stack/workers.sh"
 
 # Sets $earlier to the folder of that release.
 earlier_build() { # [COMMIT]
@@ -17,6 +19,7 @@ earlier_build() { # [COMMIT]
 version_of() { sed -n "s/^  version: '\(.*\)',/\1/p" "$1/meson.build" | head -n 1; } # SOURCES
 is_at_least() { printf '%s\n' "$1" "$(version_of "$earlier")" | sort -CV; }            # VERSION: of the earlier release
 has_applications() { is_at_least 0.7; }
+has_workers() { is_at_least 0.9; }
 
 earlier_on_hosts() { MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/millrace_*.deb) "$@"; } # CMD...: it makes hosts
 upgrade_host() {
@@ -68,6 +71,30 @@ applications_of() { # CLUSTER
                 wait_for 30 "the logins" is_everywhere accepted orders "$1"-{web,till} && writers_start orders 3 "$1"-{web,till}
 }
 
+# --- a worker and a bridge
+
+workers_of_other() {
+        ! on_hosts || bridge_install >&2
+        object KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'other-kafka-bootstrap:19092', $heap, $(group c), config: {$light, db.password: words},
+                jmxOptions: {authentication: {type: password}}}" | sed 's/jvmOptions: {/&javaSystemProperties: [{name: db.password, value: words}], /'
+        object KafkaBridge b "spec: {bootstrapServers: 'other-kafka-bootstrap:19095', $heap, http: {port: 8090},
+                authentication: {type: scram-sha-512, username: other-shop, passwordSecret: {secretName: other-shop, password: password}}}"
+}
+workers_are_ready() { settles_as kafkaconnect/c && settles_as kafkabridge/b; }
+bridge_serves() { says orders "$(on_hosts && echo h1 || echo client)" curl -sSf -m 20 "$(field kafkabridge/b .status.url)/topics"; }
+check_workers() {
+        check "the worker and the bridge are ready" workers_are_ready
+        check "the bridge still serves its client" bridge_serves
+        check "the worker gets the advice to read only committed messages" gets kafkaconnect/c 'any(.status.conditions[]; .message // "" | test("read_committed"))'
+        check "the worker's JMX port still admits other machines" jmx_is_open
+        on_hosts || check "the bridge gets no NetworkPolicy" is_absent kubectl get networkpolicy b-bridge
+        must "the worker and the bridge are deleted" res delete kafkaconnect/c kafkabridge/b
+}
+jmx_is_open() {
+        on_hosts || { kubectl get networkpolicy c-connect -o json | jq -e '.spec.ingress[] | select(.ports[0].port == 9999) | .from == null' && return; }
+        client timeout 10 bash -c ': >/dev/tcp/h1/9999'
+}
+
 # --- what must stay
 
 in_both() { # CMD...: with $bootstrap of each cluster
@@ -106,6 +133,7 @@ upgrade_from() { # [COMMIT]
                 must "topics, users and KafkaAccess resources become ready" eval 'apply all_application_resources && application_resources_are_ready'
                 must "applications write" eval 'applications_start && applications_of my-cluster && applications_of other'
         fi
+        ! has_workers || must "a worker and a bridge run" eval 'apply workers_of_other && workers_are_ready && bridge_serves'
         before=$(processes) facts=$(cluster_facts) issued=$(credentials)
 
         must "this version is installed" upgrade
@@ -120,6 +148,7 @@ upgrade_from() { # [COMMIT]
         check "the next daemon has nothing to do" wait_for 60 "the clusters" are_managed_by "$MILLRACE_REPOSITORY"
         check "the next daemon restarts no node" still_run "$before"
         check "the upgrade is not taken for an old state" lacks "The state is older" -- daemon_log
+        ! has_workers || check_workers
         if has_applications; then
                 check "topics, users and KafkaAccess resources are ready" application_resources_are_ready
                 check "the applications log in" is_everywhere accepted orders {my-cluster,other}-{web,till}

@@ -49,3 +49,7 @@ file_connect() { # VERSION REPLICAS CLIENT [OPTIONS]
   template: {pod: {volumes: [{name: where, secret: {secretName: where}}]},
     connectContainer: {volumeMounts: [{name: where, mountPath: /mnt/where}]}}}"
 }
+
+bridge_install() {
+        "$worlds/../stack/bridge" "$(root_of h1)/opt/bridge/libs" && configure hostd "- software: kafka-bridge" "  version: 1.0.0" "  directory: /opt/bridge"
+}

@@ -61,7 +61,7 @@ static bool has_condition(const MrResource *resource, const char *type) {
 }
 
 const char *resource_last_reason(const MrResource *resource) {
-        return mr_tree_find_string(resource->tree, "status.conditions[Ready].reason");
+        return mr_tree_find_string(mr_resource_status(resource), "conditions[Ready].reason");
 }
 
 bool resource_is_said_in_force(const MrResource *resource) {

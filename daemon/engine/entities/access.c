@@ -153,8 +153,8 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
 /* A CRD without our fields keeps only STATUS_MANAGES. */
 const char *tenant_last_cluster(const MrResource *resource) {
         return recorded_cluster(resource)
-                       ?: mr_tree_find_string(resource->tree,
-                                              "status." STATUS_MANAGES "." MR_TENANT_CLUSTER);
+                       ?: mr_tree_find_string(mr_resource_status(resource),
+                                              STATUS_MANAGES "." MR_TENANT_CLUSTER);
 }
 
 System *system_of_former(Tenants *tenants, const MrResource *resource) {
@@ -243,6 +243,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
         system_connect(system, access, down);
         system_follow_starts(system, desire, facts, view);
         follow_creation(system, desire);
+        system_follow_remotes(system, desire);
         system_retry_own(system);
         system_expire_deletions(system);
 }

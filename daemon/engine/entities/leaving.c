@@ -56,7 +56,7 @@ int tenant_end_leaving(Tenant *tenant, const Desire *desire, MrTree **ret, MrErr
                                tenant_last_cluster(resource));
         MrTree *status = *ret = mr_tree_copy(desire->status);
         const MrTree *approvals =
-                mr_tree_find(resource->tree, "status." APPROVAL_RECORD_KEY, false);
+                mr_tree_find(mr_resource_status(resource), APPROVAL_RECORD_KEY, false);
         mr_tree_set_string(mr_tree_need_map(status, STATUS_MANAGES), MR_HAS_LEFT, "true");
         /* A token that stays in an annotation must not approve the next departure. */
         mr_tree_set_int(mr_tree_need_map(status, APPROVAL_RECORD_KEY), "round",

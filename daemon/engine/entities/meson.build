@@ -12,6 +12,7 @@ core_sources += files(
   'own.c',
   'owners.c',
   'refused.c',
+  'remote.c',
   'results.c',
   'stalled.c',
   'standalone.c',

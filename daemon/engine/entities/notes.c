@@ -59,8 +59,8 @@ void tenant_note_stuck(Tenant *tenant) {
 
 /* --- the cluster */
 
-/* A tenant that has had no pass may belong to any cluster. `system` may be NULL. */
-static bool lacks_note(const Tenants *tenants, const System *system) {
+/* A tenant that has had no pass may belong to any cluster. */
+bool tenants_lack_pass(const Tenants *tenants, const System *system) {
         TRACKED_EACH (tracked, cache_tenants(tenants->cache))
                 if (!tracked->tenant->has_noted &&
                     (!tracked->tenant->system || tracked->tenant->system == system))
@@ -105,7 +105,7 @@ static void add_watched(const System *system, MrFacts *facts) {
 }
 
 void system_add_notes(Tenants *tenants, System *system, MrFacts *facts) {
-        const bool lags = lacks_note(tenants, system);
+        const bool lags = tenants_lack_pass(tenants, system);
 
         if (lags && !(system && deadline_is_due(system->notes_lag)))
                 facts_remember(facts, MR_NOTES_LAG_FACT, "true");
@@ -169,7 +169,8 @@ void system_follow_notes(System *system, const Desire *desire, const MrFacts *fa
                 return;
         system->follows_notes = notes->follows;
         (void) deadline_watch(&system->notes_lag,
-                              notes->follows && lacks_note(system->tenants, system), LAG_MAX_USEC);
+                              notes->follows && tenants_lack_pass(system->tenants, system),
+                              LAG_MAX_USEC);
         if (lags && (notes->needs_all || notes->progress || notes->watched_kind ||
                      (notes->follows && plan_size(plan) > 0)))
                 workqueue_add_after(system->cluster, SEC);

@@ -98,6 +98,7 @@ void system_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                 cluster_add_record(tenants, known, facts);
         if (system) {
                 system_add_written(system, facts);
+                system_add_remotes(system, facts);
                 facts_store(facts, MR_SURVEY_FACT, system->survey);
                 system_add_unaccepted(system, resource, facts);
                 facts_set_listing(facts, system_current_listing(system));

@@ -63,8 +63,8 @@ static void note_rank(Tenant *tenant, const MrResource *resource) {
 
         (void) snprintf(tenant->created, sizeof(tenant->created), "%s", created ? created : "");
         tenant->has_status = mr_resource_status(resource);
-        tenant->is_certified =
-                mr_tree_find(resource->tree, "status." STATUS_MANAGES "." MR_CERTIFIED_NAME, false);
+        tenant->is_certified = mr_tree_find(mr_resource_status(resource),
+                                            STATUS_MANAGES "." MR_CERTIFIED_NAME, false);
         tenant->has_lost = mr_streq(resource_last_reason(resource), MR_REASON_CONFLICT);
         tenant->needs_usage =
                 resource->is_deleted &&

@@ -115,6 +115,7 @@ struct System {
         MrTree *options, *survey; /* see internal/sharing.h; NULL without rules for teams */
         Deadline unsurveyed;      /* while queued tenants delay the survey */
         bool is_surveyed;         /* nothing has changed since the survey */
+        List remotes;             /* see remote.c */
         MrTree *own;              /* a list: changes of the cluster itself that wait to be sent */
 };
 
@@ -271,8 +272,19 @@ const char *standalone_common_name(const System *system);
 /* A new map of the entities that a refused or unreadable resource could own, for entry_holder().
  * NULL: not all resources are listed yet. */
 MrTree *system_holders(const System *system);
+#define HOLDS_ALL "" /* the key that stands for all entities */
 /* That resource in words, or NULL. */
 const char *entry_holder(const Entry *entry, const MrTree *holders);
+
+/* remote.c */
+void system_follow_remotes(System *system, const Desire *desire);
+void system_add_remotes(const System *system, MrFacts *facts);
+uint64_t system_next_remote_usec(const System *system);
+void system_read_remotes(System *system);
+void system_free_remotes(System *system);
+
+/* Whether a tenant of the system has had no pass since it was stored. `system` may be NULL. */
+bool tenants_lack_pass(const Tenants *tenants, const System *system);
 
 /* Imports, prunes or reports the entities that have no tenant. */
 void system_judge_strays(System *system);

@@ -5,9 +5,6 @@
 #include "private.h"
 #include "sdk/binding.h"
 
-/* A key of the result that stands for all entities. */
-#define ALL ""
-
 static bool is_tenant_of(const System *system, const MrKind *kind) {
         return !mr_kind_is_binding(kind) &&
                mr_streq(kind->about_kind, system->cluster ? system->cluster->kind->name
@@ -33,7 +30,7 @@ static void add_tenant(const System *system, const MrKind *kind, const char *key
         if (sharing)
                 sharing->could_own(system_resource(system), &tenant, names);
         else
-                mr_tree_set(names, ALL, NULL);
+                mr_tree_set(names, HOLDS_ALL, NULL);
         for (size_t i = 0; i < mr_tree_size(names); i++)
                 mr_tree_set_string(holders, mr_tree_key(names, i), key);
 }
@@ -77,13 +74,13 @@ MrTree *system_holders(const System *system) {
                 /* The refused spec of the cluster may protect more than its last one. */
                 if (!kind || !mr_tree_find_string(written, "metadata.name") ||
                     (system->cluster && mr_streq(key, system->cluster->key)))
-                        mr_tree_set_string(holders, ALL, key);
+                        mr_tree_set_string(holders, HOLDS_ALL, key);
                 else if (is_tenant_of(system, kind))
                         add_tenant(system, kind, key, written, holders);
         }
         if (mr_tree_size(unseen) > 0) {
                 _cleanup_free_ char *text = mr_strf("the namespace %s", mr_tree_key(unseen, 0));
-                mr_tree_set_string(holders, ALL, text);
+                mr_tree_set_string(holders, HOLDS_ALL, text);
         }
         return TAKE(holders);
 }
@@ -93,5 +90,5 @@ const char *entry_holder(const Entry *entry, const MrTree *holders) {
                 return NULL;
         _cleanup_free_ char *key = mr_strf("%s/%s", entry->kind, entry->name);
 
-        return mr_tree_get_string(holders, key) ?: mr_tree_get_string(holders, ALL);
+        return mr_tree_get_string(holders, key) ?: mr_tree_get_string(holders, HOLDS_ALL);
 }

@@ -45,6 +45,7 @@ void system_free(System *system) {
                 tenant_unindex(tenant);
                 tenant_release(tenant, 0, "its cluster is gone");
         }
+        system_free_remotes(system);
         link_free(system->link);
         LIST_EACH (Write, write, &system->writes)
                 write_free(write);

@@ -196,8 +196,8 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts, const MrTre
  * here may belong to another operator, which uses the same finalizer. */
 static bool has_lost_cluster(const Tenant *tenant) {
         const EngineArgs *args = tenant->tenants->args;
-        const char *cluster = mr_tree_find_string(tenant->tracked->document->resource.tree,
-                                                  "status." MR_TENANT_CLUSTER);
+        const char *cluster = mr_tree_find_string(
+                mr_resource_status(&tenant->tracked->document->resource), MR_TENANT_CLUSTER);
 
         if (tenant->system || !cluster)
                 return false;

@@ -196,6 +196,7 @@ uint64_t tenants_next_usec(const Tenants *tenants) {
                 return 0;
         LIST_EACH (System, system, &tenants->systems) {
                 next = earlier_usec(next, system->gathered.usec);
+                next = earlier_usec(next, system_next_remote_usec(system));
                 if (!system->down && !system_is_busy(system))
                         next = earlier_usec(next, system->sweep_usec);
         }
@@ -211,6 +212,7 @@ void tenants_send(Tenants *tenants, bool has_more) {
         LIST_EACH (System, system, &tenants->systems) {
                 system_save_deletions(system);
                 system_end_gathering(system);
+                system_read_remotes(system);
                 if (!has_more || system->to_write.n >= WRITE_EARLY ||
                     (system->to_read.n + system->to_write.n > 0 &&
                      workqueue_has_only_routine(tenants->queue)))

@@ -335,8 +335,8 @@ static bool goes_with_cluster(const MrResource *resource, const MrTree *resource
                 return false;
         _cleanup_free_ char *cluster =
                 kind->about_kind
-                        ? mr_strdup(
-                                  mr_tree_find_string(resource->tree, "status." MR_TENANT_CLUSTER))
+                        ? mr_strdup(mr_tree_find_string(mr_resource_status(resource),
+                                                        MR_TENANT_CLUSTER))
                         : mr_strf("%s/%s", resource->ns,
                                   mr_pairs_get(&resource->labels, kind->owner_label) ?: "");
         for (size_t i = 0; cluster && i < mr_tree_size(resources); i++) {

@@ -11,9 +11,8 @@
 
 /* The reason of its last NotReady, unless that was about an invalid spec. */
 static const char *last_failure(const Tracked *tracked) {
-        const char *reason =
-                mr_tree_find_string(tracked->document->resource.tree,
-                                    "status.conditions[" CONDITION_NOT_READY "].reason");
+        const char *reason = mr_tree_find_string(mr_resource_status(&tracked->document->resource),
+                                                 "conditions[" CONDITION_NOT_READY "].reason");
 
         return mr_streq(reason, REASON_INVALID) ? NULL : reason;
 }

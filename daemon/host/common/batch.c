@@ -59,6 +59,8 @@ static const MrField claim_create_fields[] = {
                   .doc = "The relocation in which its cluster went to another daemon."),
         MR_BOOL("safe_defaults", HostStep, has_safe_defaults, .fallback = "false",
                 .doc = "Its cluster was created empty, and has the safe defaults."),
+        MR_INT("defaults_generation", HostStep, defaults_generation, .fallback = "0", .max = 1000,
+               .doc = "The generation of those defaults, if it is not the first."),
         MR_BOOL("anew", HostStep, begins_anew, .fallback = "false",
                 .doc = "Data that was there once may be missing from now on."),
         MR_STRING("instance", HostStep, instance, .doc = "Its node, if that has an origin."),

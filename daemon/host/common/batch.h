@@ -138,6 +138,7 @@ typedef struct HostStep {
         const char *marker; /* file beneath data/ that exists once the claim holds data; may be NULL
                              */
         int has_safe_defaults;
+        int64_t defaults_generation;
         const char *handed_over; /* the relocation that has frozen the claim; may be NULL */
         int begins_anew;         /* the claim may start empty after losing its data */
         int purges;              /* a removal sets nothing aside */

@@ -110,6 +110,8 @@ static int claim_json_write(const char *root, const HostDir *claim, const HostSt
         mr_tree_set_string(tree, "handed_over", step->handed_over);
         if (step->has_safe_defaults == 1)
                 mr_tree_set_bool(tree, "safe_defaults", true);
+        if (step->defaults_generation > 0)
+                mr_tree_set_int(tree, "defaults_generation", step->defaults_generation);
         mr_tree_set_bool(tree, "prepared", prepared);
         if (step->storage && step->storage->devices.n > 0)
                 mr_tree_set_int(tree, "disk",

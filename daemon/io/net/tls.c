@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 
 #include "crypto/pem.h"
+#include "internal/remote.h"
 #include "io/clocks.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -32,8 +33,12 @@ struct TlsSession {
 static int client_trust(TlsClient *client, const char *pem, MrError *err) {
         _cleanup_(x509_stack_freep) STACK_OF(X509) *certificates = NULL;
         X509_STORE *store = SSL_CTX_get_cert_store(client->context);
-        int r = pem_read_certificates(pem, "it", &certificates, err);
 
+        if (mr_streq(pem, MR_SYSTEM_TRUST))
+                return SSL_CTX_set_default_verify_paths(client->context) == 1
+                               ? 0
+                               : openssl_fail(err, "trust the CAs of this system");
+        int r = pem_read_certificates(pem, "it", &certificates, err);
         for (int i = 0; r >= 0 && i < sk_X509_num(certificates); i++)
                 if (X509_STORE_add_cert(store, sk_X509_value(certificates, i)) != 1)
                         r = openssl_fail(err, "trust a certificate");

@@ -6,7 +6,8 @@
 
 /* A new user gets its limits before its rights, and can log in only when it has both. */
 static const EntityKind *const kinds[] = {&entity_topic,    &entity_quota,   &entity_acl,
-                                          &entity_password, &entity_setting, &entity_usage};
+                                          &entity_password, &entity_setting, &entity_usage,
+                                          &entity_limits};
 
 const EntityKind *entity_kind_at(size_t i) {
         return i < MR_ELEMENTS(kinds) ? kinds[i] : NULL;

@@ -30,6 +30,8 @@
  * Quota, by user name ("CN=ann"); never the default user
  *      {producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate}
  * Usage, by topic name; it is only described, and only by name. See MR_USAGE in sdk/tenant.h
+ * Limits, by topic name; it is only described
+ *      {KEY: "text"} for what the topic keeps and takes, also if the value comes from the brokers
  * Setting, by "SCOPE/KEY"; read from a view, and not read back after a change
  *      {scope, key, value}. A wanted body without a value unsets the key. The scopes:
  *      "broker/ID", "broker/"  a dynamic option of one broker, or the default of all

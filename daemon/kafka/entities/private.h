@@ -91,7 +91,7 @@ typedef struct EntityWrite {
 } EntityWrite;
 
 extern const EntityKind entity_topic, entity_acl, entity_password, entity_quota, entity_setting,
-        entity_usage;
+        entity_usage, entity_limits;
 
 /* NULL beyond the end, and for an unknown name. */
 const EntityKind *entity_kind_at(size_t i);

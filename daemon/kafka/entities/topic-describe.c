@@ -242,3 +242,46 @@ const KafkaStage topic_describe[] = {
         {complete},
         {},
 };
+
+/* --- the kind Limits */
+
+static void on_limits(KafkaJob *job, const KafkaAnswer *answer) {
+        KafkaEntities *operation = job->owner;
+
+        if (entities_kind_failed(job, answer->err))
+                return;
+        MR_TREE_EACH_IN (result, answer->response, "results") {
+                const char *name = mr_tree_get_string(result, "resource_name");
+                if (!mr_tree_get(operation->found, name))
+                        continue;
+                MrTree *body = mr_tree_set(operation->found, name, mr_tree_new_map());
+                MR_TREE_EACH_IN (entry, result, "configs")
+                        tree_carry(body, mr_tree_get_string(entry, "name"), entry, "value");
+                if (kafka_error_code(result) != KAFKA_OK &&
+                    kafka_error_code(result) != KAFKA_UNKNOWN_TOPIC)
+                        entities_set_unreadable(operation, name, result);
+        }
+}
+
+static void ask_limits(KafkaJob *job) {
+        static const char *const keys[] = {"cleanup.policy",        "delete.retention.ms",
+                                           "max.compaction.lag.ms", "max.message.bytes",
+                                           "min.compaction.lag.ms", "retention.bytes",
+                                           "retention.ms"};
+        _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map(), *list = mr_tree_new_list();
+        const KafkaEntities *operation = job->owner;
+
+        for (size_t i = 0; i < MR_ELEMENTS(keys); i++)
+                mr_tree_append(list, mr_tree_new_string(keys[i]));
+        for (const char *name; (name = next_name(job, operation->found, body));)
+                mr_tree_set(configs_add_resource(body, CONFIGS_OF_TOPIC, name),
+                            "configuration_keys", mr_tree_share(list));
+        if (mr_tree_size(body) > 0)
+                kafka_job_ask(job, (KafkaRequest){KAFKA_DESCRIBE_CONFIGS, KAFKA_ANY, TAKE(body)},
+                              on_limits);
+}
+
+const EntityKind entity_limits = {
+        .name = "Limits",
+        .describe = (const KafkaStage[]){{ask_metadata}, {ask_limits}, {}},
+};

@@ -1257,6 +1257,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -1319,6 +1323,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               labelSelector:
                 description: Selector of the nodes' pods.
                 type: string
@@ -1335,7 +1343,7 @@ spec:
                 format: int64
                 type: integer
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               url:
                 description: Address of the REST API.
@@ -2607,6 +2615,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -2669,6 +2681,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               labelSelector:
                 description: Selector of the nodes' pods.
                 type: string
@@ -2685,7 +2701,7 @@ spec:
                 format: int64
                 type: integer
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               url:
                 description: Address of the REST API.

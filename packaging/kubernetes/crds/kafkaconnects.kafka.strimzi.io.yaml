@@ -1949,6 +1949,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -2026,6 +2030,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               inForce:
                 description: Where the workers keep their state, and whether they have had connectors.
                 type: object
@@ -2046,7 +2054,7 @@ spec:
                 format: int64
                 type: integer
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               url:
                 description: Address of the REST API.
@@ -4010,6 +4018,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -4087,6 +4099,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               inForce:
                 description: Where the workers keep their state, and whether they have had connectors.
                 type: object
@@ -4107,7 +4123,7 @@ spec:
                 format: int64
                 type: integer
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               url:
                 description: Address of the REST API.

@@ -2197,6 +2197,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -2295,6 +2299,10 @@ spec:
                 items:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               inForce:
                 description: Where the workers keep their state, and whether they have had connectors.
                 type: object
@@ -2315,7 +2323,7 @@ spec:
                 format: int64
                 type: integer
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               sync:
                 description: Requests and restarts that are done, by connector.
@@ -4531,6 +4539,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -4629,6 +4641,10 @@ spec:
                 items:
                   x-kubernetes-preserve-unknown-fields: true
                 type: array
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               inForce:
                 description: Where the workers keep their state, and whether they have had connectors.
                 type: object
@@ -4649,7 +4665,7 @@ spec:
                 format: int64
                 type: integer
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               sync:
                 description: Requests and restarts that are done, by connector.

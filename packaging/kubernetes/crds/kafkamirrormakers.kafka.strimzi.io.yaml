@@ -1301,6 +1301,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -1363,6 +1367,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               labelSelector:
                 description: Selector of the nodes' pods.
                 type: string
@@ -1379,7 +1387,7 @@ spec:
                 format: int64
                 type: integer
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               verdict:
                 description: The worst that is true of the cluster and its data.

@@ -6367,6 +6367,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -6491,6 +6495,10 @@ spec:
                 description: Options that spec.kafka.config leaves out, with the safe values that millrace has chosen for them.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               droppedClaims:
                 description: Claims that version 0.2 kept (Kept), and the one that the annotation discard-claim no longer releases (Spent).
                 type: object
@@ -6561,6 +6569,11 @@ spec:
                       description: 'The former field for the name of the listener. Obsolete: accepted, and without effect.'
                       type: string
                   type: object
+                type: array
+              machineAddresses:
+                description: Addresses of the machines in the certificate of node ports.
+                items:
+                  type: string
                 type: array
               mayMigrate:
                 description: No request to migrate is left from an earlier version of millrace.
@@ -6648,7 +6661,7 @@ spec:
                   type: object
                 type: array
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               specifiedNodes:
                 description: Nodes that millrace has seen in the spec, as POOL/ID or ID. A scale-down empties only these.
@@ -13059,6 +13072,10 @@ spec:
           status:
             description: The last observed state. Only millrace writes it.
             properties:
+              admits:
+                description: Who may connect, by the name of a listener or port.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               approvalRecord:
                 description: Keeps a token from approving a later loss.
                 properties:
@@ -13183,6 +13200,10 @@ spec:
                 description: Options that spec.kafka.config leaves out, with the safe values that millrace has chosen for them.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              defaultsGeneration:
+                description: 2 if it was created by millrace 0.10 or later, so the safe defaults of 0.10 apply too.
+                format: int64
+                type: integer
               droppedClaims:
                 description: Claims that version 0.2 kept (Kept), and the one that the annotation discard-claim no longer releases (Spent).
                 type: object
@@ -13253,6 +13274,11 @@ spec:
                       description: 'The former field for the name of the listener. Obsolete: accepted, and without effect.'
                       type: string
                   type: object
+                type: array
+              machineAddresses:
+                description: Addresses of the machines in the certificate of node ports.
+                items:
+                  type: string
                 type: array
               mayMigrate:
                 description: No request to migrate is left from an earlier version of millrace.
@@ -13340,7 +13366,7 @@ spec:
                   type: object
                 type: array
               safeDefaults:
-                description: It was created empty by millrace 0.9 or later, so all safe defaults apply.
+                description: It was created empty by millrace 0.9 or later, so the safe defaults of 0.9 apply.
                 type: boolean
               specifiedNodes:
                 description: Nodes that millrace has seen in the spec, as POOL/ID or ID. A scale-down empties only these.

@@ -290,7 +290,7 @@ spec:
   - {name: kafka-4-3-2, image: "docker.io/apache/kafka:4.3.2"}
   # The default up to 0.3. Clusters that name no version keep it.
   - {name: kafka-4-3-1, image: "docker.io/apache/kafka:4.3.1"}
-  - {name: bridge, image: "quay.io/strimzi/kafka-bridge:1.1.0"}
+  - {name: bridge, image: "quay.io/strimzi/kafka-bridge:1.3.0"}
   - {name: buildah, image: "quay.io/containers/buildah:v1.41.4"}
   - {name: maven, image: "docker.io/library/maven:3.9-eclipse-temurin-21"}
   installModes:

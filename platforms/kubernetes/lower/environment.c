@@ -36,6 +36,7 @@ static const MrFactField service_fields[] = {
         MR_FACT("generated", KubeService, is_generated),
         MR_FACT("routers", KubeService, routers),
         MR_FACT("class", KubeService, class),
+        MR_FACT("private", KubeService, private_annotations),
         MR_FACT("families", KubeService, families),
         MR_FACT("addresses", KubeService, addresses),
         MR_FACT("aliases", KubeService, aliases),

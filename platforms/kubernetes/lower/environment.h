@@ -52,8 +52,9 @@ typedef struct KubeService {
         bool is_generated;
         const MrTree *routers; /* list of those that have answered about that host */
         const char *class;
-        const MrTree *families;  /* list */
-        const MrTree *addresses; /* list; of an alias only */
+        const MrTree *private_annotations; /* see balancer.h */
+        const MrTree *families;            /* list */
+        const MrTree *addresses;           /* list; of an alias only */
 
         /* What we requested. */
         const char *asked;    /* a route's host */

@@ -1,9 +1,11 @@
 /* The files of a node. Plain text goes into its ConfigMap. A file that is exactly one secret value
- * is mounted from that Secret. A file that mixes both goes into the node's own Secret. */
+ * is mounted from that Secret. A file that mixes both goes into the node's own Secret, as does
+ * one with a password that the user has written into the spec. */
 
 #include <string.h>
 
 #include "claim.h"
+#include "internal/inline-passwords.h"
 #include "internal/node-parts.h"
 #include "kubernetes/observe/reader.h"
 
@@ -33,10 +35,13 @@ typedef struct Writer {
         MrTree *secrets; /* of the Secret of the node: name → text */
         MrBuf restarting;
         const char *pending; /* what the ConfigMap waits for */
+        bool has_password;   /* in the spec */
+        /* The files that the node's pod takes from that Secret. NULL: there is no pod. */
+        const MrTree *of_pod;
 } Writer;
 
 static const char *secret_name(const Writer *writer) {
-        return mr_arena_strf(writer->lowering->arena, "%s-files", writer->workload->node);
+        return mr_arena_strf(writer->lowering->arena, "%s" FILES_SUFFIX, writer->workload->node);
 }
 
 /* Changes "@@{" to "@\{", which Java reads as "@{" in properties. */
@@ -61,6 +66,18 @@ static const char *escaped_content(Lowering *lowering, const MrFile *part) {
         return text;
 }
 
+/* A pod's volume is no longer updated once one of its keys is missing. So a file also stays where
+ * the pod takes it from. */
+static void put(Writer *writer, NodeFile *file, const char *text) {
+        const bool was_private = mr_tree_has_string(writer->of_pod, file->name);
+
+        file->is_private = writer->has_password && mr_text_has_password(text);
+        if (file->is_private || was_private)
+                mr_tree_set_string(writer->secrets, file->name, text);
+        if (!file->is_private || (writer->of_pod && !was_private))
+                mr_tree_set_string(writer->data, file->name, text);
+}
+
 static int add_text(Writer *writer, const MrFile *part, NodeFile *file, MrError *err) {
         const char *text, *pending = NULL;
         bool is_secret = false;
@@ -72,8 +89,9 @@ static int add_text(Writer *writer, const MrFile *part, NodeFile *file, MrError 
         if (is_secret) {
                 file->secret = secret_name(writer);
                 file->key = part->name;
-        }
-        mr_tree_set_string(is_secret ? writer->secrets : writer->data, part->name, text);
+                mr_tree_set_string(writer->secrets, part->name, text);
+        } else
+                put(writer, file, text);
         if (pending)
                 writer->files->pending = pending;
         if (pending && !is_secret)
@@ -201,6 +219,34 @@ static void add_known(Writer *writer) {
         mr_tree_set_string(writer->data, KNOWN_KEY, mr_buf_text(&text));
 }
 
+/* Moves the options with a password from the launch description into a file of the Secret. A pod
+ * without that file still needs them. Its successor may start before the ConfigMap changes, so the
+ * launcher leaves out what the file has. */
+static const char *hide_passwords(Writer *writer, const char *launch) {
+        const bool has_file = mr_tree_has_string(writer->of_pod, FROZEN_OPTIONS_FILE);
+        MrArena *arena = writer->lowering->arena;
+        _cleanup_buf_ MrBuf rest = {};
+        const char *options = NULL;
+
+        for (char *next = writer->has_password ? mr_arena_strdup(arena, launch) : NULL;
+             !mr_is_empty(next);) {
+                const char *line = strsep(&next, "\n");
+                if (mr_starts_with(line, "option ") &&
+                    mr_text_has_password(line + strlen("option ")))
+                        options = mr_options_file_add(arena, options, line + strlen("option "));
+                else
+                        mr_buf_printf(&rest, "%s\n", line);
+        }
+        if (options || has_file)
+                mr_tree_set_string(writer->secrets, FROZEN_OPTIONS_FILE, options ?: "");
+        writer->files->has_options_file = options;
+        return !options || (writer->of_pod && !has_file)
+                       ? launch
+                       : mr_arena_strf(arena,
+                                       "%soption @" NODE_DIRECTORY "/" FROZEN_OPTIONS_FILE "\n",
+                                       rest.data);
+}
+
 static int collect(Writer *writer, MrError *err) {
         const MrParts *parts = writer->lowering->parts;
         char digest[MR_DIGEST_MAX];
@@ -218,18 +264,21 @@ static int collect(Writer *writer, MrError *err) {
         if (r < 0)
                 return r;
         mr_buf_printf(&writer->restarting, "launch\n%s\n", digest);
-        mr_tree_set_string(writer->data, "launch", launch);
+        mr_tree_set_string(writer->data, "launch", hide_passwords(writer, launch));
         add_known(writer);
         writer->files->items[writer->files->n++] = (NodeFile){.name = "launch"};
         return 0;
 }
 
 int lower_files(Lowering *lowering, const MrWorkload *workload, NodeFiles *ret, MrError *err) {
-        Writer writer = {.lowering = lowering,
-                         .workload = workload,
-                         .files = ret,
-                         .data = mr_tree_new_map(),
-                         .secrets = mr_tree_new_map()};
+        Writer writer = {
+                .lowering = lowering,
+                .workload = workload,
+                .files = ret,
+                .data = mr_tree_new_map(),
+                .secrets = mr_tree_new_map(),
+                .has_password = mr_workload_has_password(workload),
+                .of_pod = mr_tree_get(lower_seen_set(lowering, workload->node), "secret_files")};
 
         /* New options may need the new image, and a pod can restart at any time. */
         ret->pending = writer.pending = lower_built(lowering, workload).pending;

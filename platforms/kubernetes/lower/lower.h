@@ -120,6 +120,7 @@ typedef struct NodeFile {
         const char *name;
         const char *secret, *key; /* NULL: it is in the ConfigMap */
         bool restarts;
+        bool is_private; /* new pods take it from the node's Secret, although `secret` is NULL */
 } NodeFile;
 
 typedef struct NodeFiles {
@@ -128,6 +129,7 @@ typedef struct NodeFiles {
         char digest[MR_DIGEST_MAX]; /* of what is read only at startup */
         const char *settings;       /* JSON, without secrets */
         const char *pending;
+        bool has_options_file;
 } NodeFiles;
 
 /* The exceptions that all flavors have. */
@@ -318,6 +320,7 @@ void place_require_labels(Lowering *lowering, const MrWorkload *workload, MrTree
 void place_add_arguments(Lowering *lowering, const MrWorkload *workload, MrTree *command);
 /* Volumes of a pod that are ours, by names that no user chooses for another one. */
 #define NODE_VOLUME "millrace-node"
+#define FILES_SUFFIX "-files" /* of a node's own Secret */
 #define RUN_VOLUME "millrace-run"
 #define SCRATCH_VOLUME "millrace-tmp"
 #define API_VOLUME "millrace-api"
@@ -358,7 +361,8 @@ int lower_launch(Lowering *lowering, const MrWorkload *workload, const char **re
                  MrError *err) _must_check_;
 /* pod.c: the pod template. lower_pod_start() adds what stays out of the fingerprint. */
 MrTree *lower_pod(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files);
-void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template);
+void lower_pod_start(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files,
+                     MrTree *template);
 /* Whether the node has the long time to stop that its operand gives to nodes with data. */
 bool pod_has_long_default(const MrWorkload *workload);
 /* Keeps a pod on machines that can run the launcher. */
@@ -369,6 +373,7 @@ void pod_add_details(Lowering *lowering, const MrWorkload *workload, MrTree *spe
  * adapts them, unless they are the user's. */
 void spread_group(Lowering *lowering, const MrWorkload *workload, MrTree *spec);
 void spread_role(Lowering *lowering, const MrWorkload *workload, MrTree *spec);
+void spread_zones(Lowering *lowering, const MrWorkload *workload, MrTree *spec);
 void spread_warn(Lowering *lowering);
 /* user.c: whether we name the node's user. Otherwise the platform assigns it. */
 bool user_is_ours(const Lowering *lowering, const char *node);

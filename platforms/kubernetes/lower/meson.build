@@ -2,6 +2,7 @@ kubernetes_sources += files(
   'adoption-steps.c',
   'adoption.c',
   'aliases.c',
+  'balancer.c',
   'budget.c',
   'build-pod.c',
   'build.c',

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "aliases.h"
+#include "internal/frozen-text.h"
 #include "internal/node-parts.h"
 
 /* Keys of a user's template that go into the pod as they are. */
@@ -64,20 +65,28 @@ static MrTree *source_of(MrTree *sources, const char *kind, const char *name) {
         return source;
 }
 
-/* Projects all files of a node into one directory. */
-static void add_files(const MrWorkload *workload, const NodeFiles *files, MrTree *volumes) {
-        MrTree *projected = mr_tree_need_map(add_volume(volumes, NODE_VOLUME), "projected");
-        MrTree *sources = mr_tree_need_list(projected, "sources");
+static void project(MrTree *sources, const char *secret, const char *node, const char *key,
+                    const char *path) {
+        MrTree *source = secret ? source_of(sources, "secret", secret)
+                                : source_of(sources, "configMap", node);
+        MrTree *item = mr_tree_append(mr_tree_need_list(source, "items"), mr_tree_new_map());
 
-        for (size_t i = 0; i < files->n; i++) {
-                const NodeFile *file = &files->items[i];
-                MrTree *source = file->secret ? source_of(sources, "secret", file->secret)
-                                              : source_of(sources, "configMap", workload->node);
-                MrTree *item =
-                        mr_tree_append(mr_tree_need_list(source, "items"), mr_tree_new_map());
-                mr_tree_set_string(item, "key", file->secret ? file->key : file->name);
-                mr_tree_set_string(item, "path", file->name);
-        }
+        mr_tree_set_string(item, "key", key);
+        mr_tree_set_string(item, "path", path);
+}
+
+/* Projects all files of a node into one directory. The fingerprint is made without `own`, the
+ * node's Secret, because the place of a file with a password is no reason for a restart. */
+static void project_files(const MrWorkload *workload, const NodeFiles *files, const char *own,
+                          MrTree *volume) {
+        MrTree *sources =
+                mr_tree_set(mr_tree_need_map(volume, "projected"), "sources", mr_tree_new_list());
+
+        for (const NodeFile *file = files->items; file && file < files->items + files->n; file++)
+                project(sources, file->is_private ? own : file->secret, workload->node,
+                        file->secret ? file->key : file->name, file->name);
+        if (own && files->has_options_file)
+                project(sources, own, NULL, FROZEN_OPTIONS_FILE, FROZEN_OPTIONS_FILE);
 }
 
 /* The size is a string, a number, or {amount, format} as in older specs. */
@@ -168,7 +177,7 @@ static void add_volumes(Lowering *lowering, const MrWorkload *workload, const No
 
         NODE_PART_EACH (part, lowering->parts, MR_PART_VOLUME, workload->node)
                 add_storage(lowering, &part->volume, volumes);
-        add_files(workload, files, volumes);
+        project_files(workload, files, NULL, add_volume(volumes, NODE_VOLUME));
         add_scratch(workload, volumes);
 }
 
@@ -293,12 +302,17 @@ void pod_select_architecture(const Lowering *lowering, MrTree *spec) {
                                    lowering->kube.launcher_arch);
 }
 
-void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template) {
+void lower_pod_start(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files,
+                     MrTree *template) {
         MrTree *spec = mr_tree_get(template, "spec");
         MrTree *before = mr_tree_need_list(spec, "initContainers");
 
+        project_files(workload, files,
+                      mr_arena_strf(lowering->arena, "%s" FILES_SUFFIX, workload->node),
+                      mr_tree_element(mr_tree_get(spec, "volumes"), "name", NODE_VOLUME));
         set_grace(workload, spec);
         spread_role(lowering, workload, spec);
+        spread_zones(lowering, workload, spec);
         pod_select_architecture(lowering, spec);
         mount_used_token(workload, spec);
         allow_eviction(lowering, template);

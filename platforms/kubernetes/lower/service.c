@@ -1,6 +1,7 @@
 /* Services, Ingresses, TLSRoutes and Routes. */
 
 #include "aliases.h"
+#include "balancer.h"
 #include "internal/closed.h"
 #include "reserved.h"
 #include "routing.h"
@@ -51,8 +52,7 @@ static const char *balancer_class(const Lowering *lowering, const MrService *ser
 }
 
 /* Fields of LoadBalancer Services only. */
-static void set_balancer(const Lowering *lowering, MrTree *body, MrTree *spec,
-                         const MrService *service) {
+static void set_balancer(Lowering *lowering, MrTree *body, MrTree *spec, const MrService *service) {
         if (service->reach != MR_REACH_BALANCER)
                 return;
         mr_tree_set_string(spec, "loadBalancerClass", balancer_class(lowering, service));
@@ -60,6 +60,7 @@ static void set_balancer(const Lowering *lowering, MrTree *body, MrTree *spec,
         object_copy(spec, service->options, "allocateLoadBalancerNodePorts");
         object_copy(spec, service->own, "loadBalancerIP");
         object_copy(mr_tree_need_map(body, "metadata"), service->options, "finalizers");
+        balancer_keep_private(lowering, service, body);
 }
 
 static const MrTree *family_option(const MrService *service, const char *key) {

@@ -1,5 +1,7 @@
 /* Objects that a group of nodes shares: ServiceAccount, its binding, and NetworkPolicy. */
 
+#include "fact-list.h"
+#include "internal/peers.h"
 #include "kubernetes/kinds.h"
 #include "lower.h"
 
@@ -89,7 +91,37 @@ static void add_peer(const Lowering *lowering, MrTree *from, const MrPeer *peer)
                                    "kubernetes.io/metadata.name", ns);
 }
 
-static void add_access(const Lowering *lowering, MrTree *ingress, const MrAccess *access) {
+static const MrEndpoint *limited_endpoint(const Lowering *lowering, const MrAccess *access) {
+        if (access->n_peers > 0 || access->asked)
+                return NULL;
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
+                if (!part->endpoint.listener && inner_port(&part->endpoint) == access->port)
+                        return part->endpoint.peers.n > 0 ? &part->endpoint : NULL;
+        return NULL;
+}
+
+static void add_endpoint_peers(Lowering *lowering, const MrEndpoint *endpoint, MrTree *from) {
+        _cleanup_buf_ MrBuf who = {};
+
+        MR_EACH (peer, endpoint->peers) {
+                const char *ns = mr_below(*peer, MR_PEER_NAMESPACE);
+                MrTree *entry = mr_tree_append(from, mr_tree_new_map());
+                MrTree *selector = mr_tree_need_map(entry, ns ? "namespaceSelector" : "ipBlock");
+                if (!ns)
+                        mr_tree_set_string(selector, "cidr", *peer);
+                else if (!mr_streq(ns, "*"))
+                        mr_tree_set_string(mr_tree_need_map(selector, "matchLabels"),
+                                           "kubernetes.io/metadata.name", ns);
+                mr_buf_printf(&who, "%s%s%s", who.size > 0 ? ", " : "only ", ns ? "namespace " : "",
+                              ns ?: *peer);
+        }
+        mr_manifests_admit(lowering->out, endpoint->name,
+                           lowering->kube.network_policies.no
+                                   ? "any address, because the daemon creates no NetworkPolicy"
+                                   : mr_arena_strdup(lowering->arena, who.data));
+}
+
+static void add_access(Lowering *lowering, MrTree *ingress, const MrAccess *access) {
         MrTree *rule = mr_tree_append(ingress, mr_tree_new_map());
         MrTree *port = mr_tree_append(mr_tree_need_list(rule, "ports"), mr_tree_new_map());
 
@@ -100,16 +132,17 @@ static void add_access(const Lowering *lowering, MrTree *ingress, const MrAccess
         for (size_t i = 0; i < mr_tree_size(access->asked); i++)
                 mr_tree_append(mr_tree_need_list(rule, "from"),
                                mr_tree_copy(mr_tree_at(access->asked, i)));
+        const MrEndpoint *limited = limited_endpoint(lowering, access);
+        if (limited)
+                add_endpoint_peers(lowering, limited, mr_tree_need_list(rule, "from"));
         /* An empty list would admit everyone. */
         if (access->n_peers > 0 && mr_tree_size(mr_tree_get(rule, "from")) == 0)
                 mr_tree_remove_at(ingress, mr_tree_size(ingress) - 1);
 }
 
 void lower_firewall(Lowering *lowering, const MrFirewall *firewall) {
-        if (lowering->kube.network_policies.no)
-                return;
-        MrTree *body = object_new(lowering, "networking.k8s.io/v1", "NetworkPolicy", firewall->name,
-                                  &firewall->tags);
+        _cleanup_(mr_tree_freep) MrTree *body = object_new(
+                lowering, "networking.k8s.io/v1", "NetworkPolicy", firewall->name, &firewall->tags);
         MrTree *spec = mr_tree_need_map(body, "spec"),
                *ingress = mr_tree_need_list(spec, "ingress");
 
@@ -118,9 +151,11 @@ void lower_firewall(Lowering *lowering, const MrFirewall *firewall) {
         mr_tree_append(mr_tree_need_list(spec, "policyTypes"), mr_tree_new_string("Ingress"));
         for (size_t i = 0; i < firewall->n_accesses; i++)
                 add_access(lowering, ingress, &firewall->accesses[i]);
+        if (lowering->kube.network_policies.no)
+                return;
         mr_manifests_add(lowering->out, (MrManifest){.kind = "NetworkPolicy",
                                                      .ns = lowering->ns,
                                                      .name = firewall->name,
                                                      .rank = RANK_SHARED,
-                                                     .body = body});
+                                                     .body = TAKE(body)});
 }

@@ -1,5 +1,6 @@
 /* Spreads pods over machines and racks, and warns if one of those can take a quorum with it. */
 
+#include "defaults-mark.h"
 #include "lower.h"
 
 #define CONSTRAINTS "topologySpreadConstraints"
@@ -25,7 +26,7 @@ static void spread_over(const MrGuard *guard, const char *key, MrTree *constrain
 }
 
 /* The scheduler spreads the pods of one set, but each node has its own set. So add explicit
- * constraints for machines and racks. Zones are not added by default: a label that machines lack
+ * constraints for machines and racks. Zones get none by default: a label that machines lack
  * would disable all spreading. */
 void spread_group(Lowering *lowering, const MrWorkload *workload, MrTree *spec) {
         MrStrings labels = place_labels(lowering, workload);
@@ -104,6 +105,43 @@ void spread_role(Lowering *lowering, const MrWorkload *workload, MrTree *spec) {
                 mr_tree_set_string(mr_tree_need_map(selector, "matchLabels"), label->key,
                                    label->value);
         }
+}
+
+/* --- zones without a rack */
+
+#define ANTI_AFFINITY "podAntiAffinity"
+
+static void avoid_peers(const MrGuard *guard, const MrPair *label, const char *key, int weight,
+                        MrTree *terms) {
+        MrTree *weighted = mr_tree_append(terms, mr_tree_new_map()),
+               *term = mr_tree_need_map(weighted, "podAffinityTerm"),
+               *selector = mr_tree_need_map(term, "labelSelector");
+
+        mr_tree_set_int(weighted, "weight", weight);
+        mr_tree_set_string(term, "topologyKey", key);
+        object_set_labels(selector, "matchLabels", &guard->selector);
+        if (label)
+                mr_tree_set_string(mr_tree_need_map(selector, "matchLabels"), label->key,
+                                   label->value);
+}
+
+/* Unlike a constraint, an anti-affinity tolerates machines without the label. The machine weighs
+ * more than the zone, or a zone with one machine would get several pods on it. */
+void spread_zones(Lowering *lowering, const MrWorkload *workload, MrTree *spec) {
+        if (mr_parts_defaults(lowering->parts) < MR_DEFAULTS_0_10 ||
+            !(workload->votes || workload->duties.n > 0) ||
+            mr_tree_find(workload->pod, "affinity." ANTI_AFFINITY, false) ||
+            mr_tree_get(workload->pod, CONSTRAINTS) || rack_key_of(lowering))
+                return;
+        const MrGuard *guard = guard_of(lowering, workload);
+        if (!guard)
+                return;
+        const MrPair *label = label_of_peers(lowering, workload);
+        MrTree *terms = mr_tree_need_list(
+                mr_tree_need_map(mr_tree_need_map(spec, "affinity"), ANTI_AFFINITY),
+                "preferredDuringSchedulingIgnoredDuringExecution");
+        avoid_peers(guard, label, MR_HOSTNAME_LABEL, 100, terms);
+        avoid_peers(guard, label, MR_ZONE_LABEL, 50, terms);
 }
 
 /* --- the warning */

@@ -37,6 +37,9 @@ static void set_identity(const Lowering *lowering, MrTree *body, const MrVolume 
                            mr_parts_relocation(lowering->parts)->mark);
         if (mr_parts_have_defaults_mark(lowering->parts))
                 mr_tree_set_bool(identity, MR_SAFE_DEFAULTS_KEY, true);
+        if (mr_parts_defaults(lowering->parts) > MR_DEFAULTS_0_9)
+                mr_tree_set_int(identity, MR_DEFAULTS_GENERATION_KEY,
+                                mr_parts_defaults(lowering->parts));
         reader_copy_owner(identity, found.identity);
         mr_json_write(identity, 0, &text);
         mr_tree_set_string(mr_tree_need_map(metadata, "annotations"), MR_IDENTITY_ANNOTATION,

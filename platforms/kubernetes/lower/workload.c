@@ -324,7 +324,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                    *kept = stream_kept_image(lowering, workload, image, fingerprint);
         if (image && !kept)
                 fingerprint = fingerprint_with(lowering, workload, image, pod, &files);
-        lower_pod_start(lowering, workload, pod);
+        lower_pod_start(lowering, workload, &files, pod);
         const char *unwritable = security_check(lowering, workload, pod,
                                                 is_unchanged(lowering, workload, fingerprint));
         files.pending = files.pending ?: unwritable;

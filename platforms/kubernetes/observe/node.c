@@ -248,6 +248,7 @@ static bool may_be_resolved(const Seen *seen, const char *ns, const char *image)
 
 static void note_pod(MrTree *entry, const Object *set, const Object *pod) {
         copy_field(entry, "placed_on", pod->state, "placed_on");
+        copy_field(entry, "secret_files", pod->state, "secret_files");
         copy_field(entry, "lacks_room", pod->state, "lacks_room");
         copy_field(entry, "still_holds", pod->state, "still_holds");
         if (set && !mr_tree_get_bool(pod->state, "serves", false))

@@ -118,6 +118,7 @@ static void add_service(Seen *seen, const Object *object, MrTree *all) {
                 .port = mr_tree_get_number(state, "port"),
                 .is_generated = mr_tree_get_bool(state, "generated", false),
                 .routers = mr_tree_get(state, "routers"),
+                .private_annotations = mr_tree_get(state, "private"),
                 .families = mr_tree_get(state, "families"),
                 .addresses = mr_tree_get(state, "clusterIPs"),
                 .asked = mr_tree_get_string(asked, "host"),

@@ -5,6 +5,7 @@
 #include "fact-keys.h"
 #include "internal/dates.h"
 #include "kubernetes/lower/aliases.h"
+#include "kubernetes/lower/balancer.h"
 #include "kubernetes/lower/security.h"
 #include "observe.h"
 #include "owned.h"
@@ -99,6 +100,21 @@ static void note_place(MrTree *state, const MrTree *pod_spec) {
                 return;
         mr_tree_set(state, "place", mr_tree_copy(command));
         mr_tree_set_string(state, "account", mr_tree_get_string(pod_spec, "serviceAccountName"));
+}
+
+/* The files that a pod takes from its node's own Secret; see lower/files.c. */
+static void note_secret_files(MrTree *state, const MrTree *pod_spec) {
+        const MrTree *volume =
+                mr_tree_element(mr_tree_get(pod_spec, "volumes"), "name", NODE_VOLUME);
+        MrTree *files = volume ? mr_tree_need_list(state, "secret_files") : NULL;
+
+        MR_TREE_EACH (source, mr_tree_find(volume, "projected.sources", false)) {
+                const MrTree *secret = mr_tree_get(source, "secret");
+                if (mr_ends_with(mr_tree_get_string(secret, "name") ?: "", FILES_SUFFIX))
+                        MR_TREE_EACH_IN (item, secret, "items")
+                                mr_tree_append(files, mr_tree_new_string(
+                                                              mr_tree_get_string(item, "path")));
+        }
 }
 
 const MrTree *true_condition(const MrTree *conditions, const char *type) {
@@ -212,6 +228,7 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
         note_stop(state, pod);
         note_learned(state, status);
         note_place(state, mr_tree_get(pod, "spec"));
+        note_secret_files(state, mr_tree_get(pod, "spec"));
         note_settings(state, metadata);
 }
 
@@ -338,6 +355,10 @@ static void state_of_service(MrTree *state, const MrTree *service) {
         if (mr_streq(mr_tree_get_string(spec, "type"), "LoadBalancer")) {
                 const char *class = mr_tree_get_string(spec, "loadBalancerClass");
                 mr_tree_set_string(state, "class", class ? class : "");
+                MrTree *private = balancer_private_annotations(
+                        mr_tree_find(service, "metadata.annotations", false));
+                if (private)
+                        mr_tree_set(state, "private", private);
         }
 }
 

@@ -16,7 +16,8 @@
 #define NAMED_MAX 4 /* networks in a text for users */
 
 static bool is_guarded(const MrEndpoint *endpoint) {
-        return (endpoint->is_external || endpoint->loopback_only) && endpoint->is_guarded;
+        return (endpoint->is_external || endpoint->loopback_only || endpoint->peers.n > 0) &&
+               endpoint->is_guarded;
 }
 
 /* No node and no daemon calls such a port, so only root of its own host may. */
@@ -370,7 +371,7 @@ void lower_filter_report(Lowering *lowering) {
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
                 const MrEndpoint *endpoint = &part->endpoint;
                 const char *name = endpoint->listener ?: endpoint->name;
-                if (!is_for_root(endpoint) &&
+                if (!(endpoint->is_aside && is_guarded(endpoint)) &&
                     !(endpoint->is_external && (endpoint->listener || endpoint->is_ready_check)))
                         continue;
                 if (!mr_pairs_get(mr_manifests_admitted(lowering->out), name))

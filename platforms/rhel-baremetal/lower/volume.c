@@ -65,6 +65,11 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
         mr_tree_set_string(making, MR_HANDED_OVER_KEY, mr_parts_relocation(lowering->parts)->mark);
         if (mr_parts_have_defaults_mark(lowering->parts))
                 mr_tree_set_bool(making, MR_SAFE_DEFAULTS_KEY, true);
+        /* The millrace-hostd of 0.9 refuses this key. */
+        if (mr_parts_defaults(lowering->parts) > MR_DEFAULTS_0_9 &&
+            !mr_starts_with(lower_host(lowering, volume->node)->package ?: "", "0.9."))
+                mr_tree_set_int(making, MR_DEFAULTS_GENERATION_KEY,
+                                mr_parts_defaults(lowering->parts));
         if (mr_claim_is_lost(lowering->facts, lowering->ns, volume))
                 mr_tree_set_bool(making, "anew", true);
         mr_tree_set_string(making, "directory", lower_adopted_directory(lowering, volume));

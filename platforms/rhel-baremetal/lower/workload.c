@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "claim.h"
+#include "fact-list.h"
 #include "internal/certificates.h"
 #include "internal/frozen-text.h"
+#include "internal/inline-passwords.h"
 #include "internal/node-parts.h"
 #include "lower.h"
 #include "node-notes.h"
@@ -358,6 +360,34 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
                               });
 }
 
+/* Every account of the host can read a command line. */
+static int hide_passwords(Lowering *lowering, const MrWorkload *workload, MrStrings *ret,
+                          MrError *err) {
+        MrFile file = {.node = workload->node,
+                       .name = FROZEN_OPTIONS_FILE,
+                       .is_private = true,
+                       .effect = MR_EFFECT_NONE};
+        const char *path;
+
+        *ret = workload->jvm_options;
+        if (!mr_workload_has_password(workload))
+                return 0;
+        *ret = (MrStrings){};
+        MR_EACH (option, workload->jvm_options)
+                if (mr_text_has_password(*option))
+                        file.content = mr_options_file_add(lowering->arena, file.content, *option);
+                else
+                        mr_strings_add(lowering->arena, ret, *option);
+        if (!file.content)
+                return 0;
+        int r = lower_text(lowering, workload->node, "@{file:" FROZEN_OPTIONS_FILE "}", &path, NULL,
+                           NULL, err);
+        if (r < 0)
+                return r;
+        mr_strings_add(lowering->arena, ret, mr_arena_strf(lowering->arena, "@%s", path));
+        return lower_file(lowering, &file, err);
+}
+
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
         MrTree *properties = mr_tree_need_map(body, "properties");
@@ -381,8 +411,10 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 pending = problem ? problem : mask;
         mr_tree_set_string(properties, "fingerprint", file ? "pending" : fingerprint);
         mr_tree_set(properties, "jvm_options", mr_tree_new_list());
-        r = set_texts(lowering, workload->node, properties, "jvm_options", &workload->jvm_options,
-                      err);
+        MrStrings options;
+        r = hide_passwords(lowering, workload, &options, err);
+        if (r >= 0)
+                r = set_texts(lowering, workload->node, properties, "jvm_options", &options, err);
         if (r >= 0)
                 r = set_first_start(lowering, workload, properties, err);
         if (r < 0)

@@ -4,10 +4,14 @@
 
 #include "java.h"
 #include "node-notes.h"
-#include "plugins/common/safe-defaults.h"
+#include "plugins/common/peers.h"
 
 #define PROPERTY "-Dcom.sun.management.jmxremote"
 #define ROOT_NOTE MR_NODE_NOTE "jmx-for-root"
+
+/* The port has no TLS, and its client can run any code. */
+static const PeersRule peers_rule = {PEERS_OF_JMX, "the JMX port", MR_PEER_OWN_MACHINES,
+                                     MR_DEFAULTS_0_10};
 
 static const MrEnum types[] = {
         {"password", 0, "A user and a password, in a secret."},
@@ -72,7 +76,7 @@ static void add_authentication(MrParts *parts, const char *secret, MrWorkload *w
 /* A pod has a loopback of its own, but all accounts of a host share one. */
 static bool is_for_root(const MrResource *resource, const MrFacts *facts, const Jmx *jmx) {
         return jmx && !jmx->authentication && !java_is_in_container(facts) &&
-               safe_defaults_apply(resource, facts);
+               safe_defaults_apply(resource, facts, MR_DEFAULTS_0_9);
 }
 
 /* A node keeps its port without a password until it restarts, which may wait for days. */
@@ -97,6 +101,10 @@ void jmx_add(MrParts *parts, const MrResource *resource, const MrFacts *facts, c
                 mr_workload_note(arena, workload, ROOT_NOTE, "true");
         }
         endpoint.loopback_only = endpoint.is_guarded || !jmx_is_reached(jmx);
+        if (!endpoint.loopback_only) {
+                endpoint.peers = peers_of(&peers_rule, resource, facts, arena);
+                endpoint.is_guarded = endpoint.peers.n > 0;
+        }
         if (jmx || endpoint.is_guarded)
                 mr_parts_add(parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = endpoint});
         if (!jmx)
@@ -118,7 +126,9 @@ void jmx_add(MrParts *parts, const MrResource *resource, const MrFacts *facts, c
 
 void jmx_warn(MrParts *parts, const MrResource *resource, const MrFacts *facts, const Jmx *jmx,
               const char *where) {
-        if (!jmx || jmx->authentication || is_for_root(resource, facts, jmx))
+        if (jmx_is_reached(jmx))
+                return peers_advise(&peers_rule, resource, facts, parts);
+        if (!jmx || is_for_root(resource, facts, jmx))
                 return;
         if (java_is_in_container(facts))
                 mr_parts_warn(parts, "JmxWithoutAuthentication",

@@ -153,7 +153,7 @@ static bool is_held(const Assignment *a, const Pool *pool, int64_t id, bool by_c
 /* The status keeps the ids of nodes that do not exist now. But it may be old, or from another
  * cluster. So an id that nothing else confirms gives way to any data. */
 static void add_listed(const Assignment *a, Pool *pool, bool confirmed) {
-        const MrTree *ids = mr_tree_find(pool->resource->tree, "status.nodeIds", false);
+        const MrTree *ids = mr_tree_find(mr_resource_status(pool->resource), "nodeIds", false);
         bool has_unused_data = false;
 
         for (size_t i = 0; i < pool->claims.n; i++)

@@ -171,7 +171,8 @@ static void state_position(const Edit *edit) {
                 state_debezium(edit);
         if (!connector_is_mirror(connector->class))
                 return;
-        state_servers(edit, "source.cluster." SERVERS_OPTION, NULL);
+        /* resource.c asks for an approval of another source. */
+        state_if(edit, false, "source.cluster." SERVERS_OPTION, (Effect){});
         for (size_t i = 0; i < mr_tree_size(edit->from); i++)
                 state_mirror_option(edit, mr_tree_key(edit->from, i));
         for (size_t i = 0; i < mr_tree_size(edit->to); i++)

@@ -273,7 +273,7 @@ static void synchronize(Connector *connector) {
 
 void connector_plan(Connector *connector) {
         const MrTree *memory = mr_tree_get(
-                mr_tree_find(connector->resource->tree, "status." CONNECTOR_MEMORY, false),
+                mr_tree_find(mr_resource_status(connector->resource), CONNECTOR_MEMORY, false),
                 connector->name);
 
         connector->arena = mr_parts_arena(connector->out->parts);

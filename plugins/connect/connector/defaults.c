@@ -6,13 +6,17 @@
 
 #include "connector.h"
 
+#include <string.h>
+
 #include "plugins/common/mirrored.h"
 #include "plugins/common/safe-defaults.h"
-#include "plugins/connect/client.h"
+#include "plugins/connect/connect.h"
 #include "spelling.h"
 
 #define ISOLATION "consumer.isolation.level"
 #define FACTOR "replication.factor"
+#define REQUEST_SIZE "producer.override.max.request.size"
+#define BUFFER_BYTES "33554432"
 
 /* `risk` is NULL if Kafka's default is as good. */
 static void give(const Connector *connector, MrPair option, const char *risk, MrPairs *config) {
@@ -41,6 +45,23 @@ static bool has_three_brokers(const Connector *connector) {
         return brokers > 0 ? brokers >= 3 : mr_streq(mr_tree_get_string(running, FACTOR), "3");
 }
 
+/* The copy decides which messages it takes, and the producer's buffer has this size. A running
+ * connector gets the option once a message has stopped it, because a change restarts its tasks. */
+static void allow_large_messages(const Connector *connector, MrPairs *config) {
+        const MrPairs *shared = &connect_home(connector->cluster)->client.config;
+        const MrTree *running = mr_tree_get(connector->fact.found, "config");
+        const char *trace =
+                mr_tree_get_string(connector_instance(connector, "FAILED", true), "trace");
+
+        if (!mr_pairs_get(config, REQUEST_SIZE) &&
+            !mr_pairs_get(shared, "producer.max.request.size") &&
+            mr_is_word(mr_pairs_get(shared, "connector.client.config.override.policy") ?: "all",
+                       "all") &&
+            (!running || mr_streq(mr_tree_get_string(running, REQUEST_SIZE), BUFFER_BYTES) ||
+             strstr(trace ?: "", "max.request.size")))
+                mr_pairs_set(connector->arena, config, REQUEST_SIZE, BUFFER_BYTES);
+}
+
 void connector_add_defaults(Connector *connector) {
         const MrTree *running = mr_tree_get(connector->fact.found, "config");
         MrPairs config = {};
@@ -59,6 +80,7 @@ void connector_add_defaults(Connector *connector) {
                 give(connector, (MrPair){FACTOR, "3"}, "creates copies with two replicas", &config);
         else
                 give(connector, (MrPair){FACTOR, "2"}, NULL, &config);
+        allow_large_messages(connector, &config);
         connector->config = config;
 
         mr_tree_remove(connector->memory, MIRRORED_UNSYNCED);

@@ -53,9 +53,9 @@ static const char *offsets_key(MrArena *arena, const char *name) {
 }
 
 static void report(const Connector *connector) {
-        const MrTree *old =
-                mr_tree_element(mr_tree_find(connector->resource->tree, "status.connectors", false),
-                                "name", connector->name);
+        const MrTree *old = mr_tree_element(
+                mr_tree_find(mr_resource_status(connector->resource), "connectors", false), "name",
+                connector->name);
         MrTree *status = connector_status(connector), *restarts = connector_restarts(connector);
         MrDesired *out = connector->out;
 
@@ -174,7 +174,7 @@ void connectors_of_mirror(const MrResource *resource, const MrFacts *facts,
 
         if (resource->is_deleted || ret->probes.n == 0 || is_moving) {
                 const MrTree *memory =
-                        mr_tree_find(resource->tree, "status." CONNECTOR_MEMORY, false);
+                        mr_tree_find(mr_resource_status(resource), CONNECTOR_MEMORY, false);
                 if (memory)
                         mr_tree_set(ret->status, CONNECTOR_MEMORY, mr_tree_copy(memory));
         } else {

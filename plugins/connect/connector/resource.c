@@ -4,6 +4,7 @@
 
 #include "connector.h"
 #include "desired.h"
+#include "plugins/common/history.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/connect/mirror.h"
 #include "sdk/take-over.h"
@@ -103,6 +104,19 @@ static void check_heartbeat(const Connector *connector) {
                                        "consumer.override.", CONSUMER_SESSION_MS);
 }
 
+static bool awaits_source(const Connector *connector) {
+        const MrEntityFact fact =
+                mr_facts_entity(connector->facts, CONNECTOR_ENTITY, connector->name);
+        MrParts *parts = connector->out->parts;
+
+        if (!connector_is_mirror(connector->class))
+                return false;
+        const Hiding change = mirror_source_change(
+                mr_parts_arena(parts), connector->facts, connector->resource->ns,
+                mr_tree_get(fact.found, "config"), &connector->config);
+        return change.text && effect_wait(parts, connector->facts, connector->name, change, NULL);
+}
+
 static void synchronize(const MrResource *resource, const MrResource *cluster, const MrFacts *facts,
                         MrDesired *ret) {
         const ConnectorSpec *spec = resource->spec;
@@ -122,6 +136,7 @@ static void synchronize(const MrResource *resource, const MrResource *cluster, c
                 .offsets = request_of(resource, OFFSETS_ANNOTATION),
         };
 
+        connector.keeps_config = awaits_source(&connector);
         connector_plan(&connector);
         connector_state_changes(&connector);
         check_heartbeat(&connector);
@@ -178,8 +193,8 @@ static MrStrings lists(const MrResource *cluster, MrArena *arena) {
         return kinds;
 }
 
-/* The workers may need a file for a placeholder, their upgrade depends on filters, and mirrors must
- * see each other. */
+/* The workers may need a file for a placeholder, their upgrade depends on filters, mirrors must
+ * see each other, and a topic must see whose history it keeps. */
 static bool concerns_cluster(const MrResource *resource) {
         const ConnectorSpec *spec = resource->spec;
 
@@ -188,7 +203,8 @@ static bool concerns_cluster(const MrResource *resource) {
                     strstr(spec->config.items[i].value, "$(") ||
                     strstr(spec->config.items[i].value, "ReplaceField"))
                         return true;
-        return connector_is_mirror(spec->class) || strstr(spec->class, "MirrorCheckpoint");
+        return history_topic(resource) || connector_is_mirror(spec->class) ||
+               strstr(spec->class, "MirrorCheckpoint");
 }
 
 const MrTenantOps connector_tenant_ops = {

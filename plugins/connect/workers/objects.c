@@ -107,10 +107,10 @@ static void add_account(const Workers *workers) {
         mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_ACCOUNT, .account = account});
 }
 
-/* The REST API has no password. Metrics and JMX with a password are open to all. */
+/* Connect's REST API has no password. The platform limits any other port by its endpoint. */
 static void add_firewall(const Workers *workers) {
         MrPeer *peers = mr_arena_new_array(workers->arena, MrPeer, 2);
-        MrAccess *accesses = mr_arena_new_array(workers->arena, MrAccess, 3);
+        MrAccess *accesses = mr_arena_new_array(workers->arena, MrAccess, workers->n_ports + 2);
         MrFirewall firewall = {.name = workers->group,
                                .selector = selector_of(workers),
                                .accesses = accesses,
@@ -118,13 +118,21 @@ static void add_firewall(const Workers *workers) {
 
         peers[0].labels = selector_of(workers);
         peers[1] = objects_operator_peer(workers->arena);
-        accesses[firewall.n_accesses++] =
-                (MrAccess){.port = workers->ports[0].port, .peers = peers, .n_peers = 2};
+        for (size_t i = 0; i < workers->n_ports; i++)
+                accesses[firewall.n_accesses++] = (MrAccess){workers->ports[i].port, peers,
+                                                             workers->kind->is_private ? 2 : 0};
         if (workers->metrics_rules || workers->has_reporter)
                 accesses[firewall.n_accesses++] = (MrAccess){.port = METRICS_PORT};
         if (jmx_is_reached(workers->spec->jmx))
                 accesses[firewall.n_accesses++] = (MrAccess){.port = JMX_PORT};
         mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_FIREWALL, .firewall = firewall});
+}
+
+static bool has_peers(const Workers *workers) {
+        PART_EACH (part, workers->parts, MR_PART_ENDPOINT)
+                if (part->endpoint.peers.n > 0)
+                        return true;
+        return false;
 }
 
 static void add_guard(const Workers *workers) {
@@ -181,7 +189,7 @@ void workers_end(const Workers *workers, MrDesired *ret) {
         add_account(workers);
         add_guard(workers);
         add_jmx_secret(workers);
-        if (workers->kind->is_private)
+        if (workers->kind->is_private || has_peers(workers))
                 add_firewall(workers);
         if (workers->kind->api_suffix) {
                 add_services(workers);

@@ -85,7 +85,7 @@ extern const MrColumn workers_columns[];
 #define STATUS_ROWS                                                                                \
         MR_INT("replicas", MrUnread, integer, .doc = "Number of nodes."),                          \
         MR_STRING("labelSelector", MrUnread, text, .doc = "Selector of the nodes' pods."),           \
-        SAFE_DEFAULTS_ROW,                                                                         \
+        SAFE_DEFAULTS_ROWS,                                                                        \
         MR_TREE("procedure", MrUnread, tree, .flags = MR_ONLY_MAP | MR_REWRITTEN,                                 \
                 .if_lost = MR_LOST_STARTS_OVER, .doc = "A take-over or hand-back under way: its phase and progress.")
 #define URL_ROW MR_STRING("url", MrUnread, text, .doc = "Address of the REST API.")

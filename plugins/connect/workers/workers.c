@@ -176,6 +176,18 @@ static void add_endpoints(const Workers *workers, const char *node) {
                 metrics_add_endpoint(workers->parts, node, workers->group);
 }
 
+void workers_read_committed(const Workers *workers, MrDefaults since, const char *where,
+                            const char *key, MrPairs *options) {
+        if (mr_pairs_get(options, key))
+                return;
+        if (safe_defaults_apply(workers->resource, workers->facts, since))
+                mr_pairs_set(workers->arena, options, key, "read_committed");
+        else
+                safe_defaults_advise(
+                        workers->parts, "it passes on the messages of aborted transactions",
+                        mr_arena_strf(workers->arena, "%s.%s: read_committed", where, key));
+}
+
 void workers_guard_api(const Workers *workers, MrStrings peers) {
         for (size_t i = 0; i < mr_parts_size(workers->parts); i++) {
                 MrPart *part = mr_parts_edit(workers->parts, i);

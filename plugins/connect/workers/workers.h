@@ -13,6 +13,7 @@
 #include "plugins/common/java/providers.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/rack.h"
+#include "plugins/common/safe-defaults.h"
 #include "sdk/java.h"
 #include "secret-keys.h"
 #include "str.h"
@@ -114,6 +115,10 @@ void workers_add_options(const Workers *workers, const char *file, const MrPairs
                          const char *servers, MrWorkload *workload);
 /* Adds the worker with its endpoints and all collected files. */
 void workers_add(const Workers *workers, MrWorkload *workload);
+/* Sets the option `key` to read_committed, if the workers have the defaults of that generation.
+ * Otherwise it advises the user to set it in the map at `where`. */
+void workers_read_committed(const Workers *workers, MrDefaults since, const char *where,
+                            const char *key, MrPairs *options);
 /* Sets who may reach the API of the workers in the parts; see internal/peers.h. */
 void workers_guard_api(const Workers *workers, MrStrings peers);
 /* Lets the workers beyond spec.replicas go. The core would keep them, for the sake of their data.

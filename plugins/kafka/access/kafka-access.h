@@ -74,3 +74,6 @@ MrPairs kafka_access_keep(KafkaAccess *access, MrPairs stored);
 /* secret.c */
 int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret,
                         MrError *err);
+
+/* secret.c: the values of the Secret that clients have now. */
+MrPairs kafka_access_stored(const KafkaAccess *access);

@@ -19,6 +19,10 @@ static bool is_own(const KafkaAccess *access, const char *name) {
                mr_streq(strrchr(owner, '/') + 1, access->resource->name);
 }
 
+MrPairs kafka_access_stored(const KafkaAccess *access) {
+        return stored(access, access->published).values;
+}
+
 static void add_secret(const KafkaAccess *access, const char *name, MrPairs values) {
         const MrResource *resource = access->resource;
         MrSecretPart secret = {
@@ -87,7 +91,7 @@ int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesi
                               .out = ret,
                               .arena = mr_parts_arena(ret->parts)};
         const char *name = mr_is_empty(access.spec->secret) ? resource->name : access.spec->secret,
-                   *last = mr_tree_find_string(resource->tree, "status.binding.name"),
+                   *last = mr_tree_find_string(mr_resource_status(resource), "binding.name"),
                    *former = mr_streq(last, name) ? NULL : last;
 
         access.published = last ?: name;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "chain.h"
+#include "java-properties.h"
 #include "plugins/common/in-force.h"
 #include "plugins/kafka/listeners/listener.h"
 
@@ -83,6 +84,36 @@ static const char *why_not_open(const KafkaAccess *access, const MrResource *kaf
                                                        .follows_port = true});
 }
 
+/* 2 for the listener that the Secret has. After a change of all its addresses, only the protocol
+ * still hints at it. */
+static int nearness_of(const KafkaAccess *access, const MrResource *kafka,
+                       const Listener *listener) {
+        const MrPairs stored = kafka_access_stored(access);
+        const MrTree *status = mr_tree_element(mr_tree_get(mr_resource_status(kafka), "listeners"),
+                                               "name", listener->name);
+        _cleanup_(mr_tree_freep)
+                MrTree *old = mr_properties_split(mr_pairs_get(&stored, SERVERS_KEY), ','),
+                       *now = mr_properties_split(mr_tree_get_string(status, "bootstrapServers"),
+                                                  ',');
+
+        MR_TREE_EACH (server, old)
+                if (mr_tree_has_string(now, mr_tree_string(server)))
+                        return 2;
+        return mr_streq(mr_pairs_get(&stored, "security.protocol"), listener_protocol(listener));
+}
+
+static bool is_better(const KafkaAccess *access, const MrResource *kafka, const Listener *a,
+                      const Listener *b) {
+        const int lead = nearness_of(access, kafka, a) - nearness_of(access, kafka, b);
+
+        if (lead != 0)
+                return lead > 0;
+        /* Both kinds suit only a Secret without a user, which has no credentials. */
+        if (!a->authentication != !b->authentication)
+                return !a->authentication;
+        return listener_is_preferred(a, b);
+}
+
 /* With `awaited`, it chooses among the open listeners that can stand in for that one. */
 static const Listener *choose_listener(const KafkaAccess *access, const MrResource *kafka,
                                        const UserSpec *user, const Listener *awaited) {
@@ -96,7 +127,7 @@ static const Listener *choose_listener(const KafkaAccess *access, const MrResour
                     (listener->type != awaited->type || why_not_open(access, kafka, listener)))
                         continue;
                 if (suits(listener, user) && (!named || mr_streq(listener->name, named)) &&
-                    (!best || listener_is_preferred(listener, best)))
+                    (!best || is_better(access, kafka, listener, best)))
                         best = listener;
         }
         return named || !user || user->authentication ? best : NULL;

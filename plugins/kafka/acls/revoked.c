@@ -5,12 +5,16 @@
 #include <string.h>
 
 #include "internal/authorities.h"
+#include "internal/clocks.h"
 #include "node-notes.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/tags.h"
 #include "plugins/kafka/cluster/relocation.h"
+#include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/options/authorizer.h"
 #include "rollout.h"
 #include "sdk/stored.h"
+#include "sdk/verdict.h"
 
 /* An entry takes about 70 bytes, and a Secret holds 1 MiB. */
 #define NAMES_MAX 2000U
@@ -128,4 +132,47 @@ MrTree *revoked_settle(const KafkaCluster *cluster) {
         make_room(names, asked);
         add_secret(cluster, record);
         return asked ? recorded : NULL;
+}
+
+/* --- certificates that are still valid */
+
+static bool is_trusted(const MrTree *record, const MrTree *entry) {
+        const MrTree *keys = mr_tree_get(entry, "keys");
+
+        MR_TREE_EACH (key, keys)
+                if (mr_tree_has_string(mr_tree_get(record, "trusted"), mr_tree_string(key) ?: ""))
+                        return true;
+        return mr_tree_size(keys) == 0;
+}
+
+/* A broker's clock may be a little behind, and a jump of all clocks does not count. */
+int64_t revoked_seconds_left(const MrFacts *facts, const MrTree *record, const char *name) {
+        const MrTree *entry = mr_tree_get(mr_tree_get(record, "names"), name);
+        const int64_t left = until_of(entry) + MR_CLOCK_TOLERANCE_SEC -
+                             (mr_facts_now(facts) - mr_facts_jump(facts));
+
+        return entry && left > 0 && is_trusted(record, entry) ? left : 0;
+}
+
+/* Only an authorizer can refuse a certificate that a trusted CA has signed, and adding one restarts
+ * the nodes. */
+void revoked_warn(const KafkaCluster *cluster) {
+        const MrTree *record = mr_facts_stored(cluster->facts, MR_REVOKED_RECORD),
+                     *names = mr_tree_get(record, "names");
+        _cleanup_(mr_tree_freep) MrTree *valid = mr_tree_new_map();
+        bool takes_certificates = false;
+
+        LISTENER_EACH (listener, cluster->spec->kafka)
+                takes_certificates |= listener_has(listener, AUTHENTICATION_TLS);
+        if (!takes_certificates || rights_in_spec(cluster->resource, "", NULL) != RIGHTS_ALL)
+                return;
+        for (size_t i = 0; i < mr_tree_size(names); i++)
+                if (revoked_seconds_left(cluster->facts, record, mr_tree_key(names, i)) > 0)
+                        mr_tree_set(valid, mr_tree_key(names, i), NULL);
+        if (mr_tree_size(valid) > 0)
+                mr_parts_warn(cluster->parts, "DeletedUserHasAccess",
+                              "the certificates of the deleted users %s still work, with all "
+                              "rights; to end that, add spec.kafka.authorization, or replace and "
+                              "drop the clients CA",
+                              mr_names_text(cluster->arena, valid));
 }

@@ -14,3 +14,6 @@
 #define REVOKED_OTHERS "*"
 /* The end of a certificate that millrace has not seen. The record has that of its CA instead. */
 #define REVOKED_UNSEEN 0
+
+/* The seconds for which a revoked certificate of this name may still be valid, or 0. */
+int64_t revoked_seconds_left(const MrFacts *facts, const MrTree *record, const char *name);

@@ -50,6 +50,8 @@ MrTree *leftovers_desire(const KafkaCluster *cluster, MrDesired *out, MrTree *no
 /* revoked.c: adds the Secret with the record of revoked.h. Returns MR_RECORDED, which the parts
  * own, or NULL if no user asks for an entry. */
 MrTree *revoked_settle(const KafkaCluster *cluster);
+/* Warns of revoked certificates that keep their rights, because the cluster has no ACLs. */
+void revoked_warn(const KafkaCluster *cluster);
 
 /* privileged.c: sets `privileged` in MrShared. */
 void privileged_state(const MrFacts *facts, const MrResource *kafka, MrParts *parts);

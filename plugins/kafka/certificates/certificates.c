@@ -164,12 +164,27 @@ static void add_trust(const KafkaCluster *cluster, const char *field, const char
                 });
 }
 
+/* Its subject is no super user. */
+static void add_machines_certificate(const KafkaCluster *cluster, MrParts *parts) {
+        const MrStrings names = listeners_machine_names(cluster);
+
+        if (names.n == 0)
+                return;
+        const char *name = secret(cluster, MACHINES_SECRET);
+        MrCertificate certificate = cluster_node_certificate(
+                cluster->arena, cluster->resource, cluster->facts, name, MACHINES_SECRET, name);
+        certificate.key_prefix = "machines";
+        certificate.names = names;
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_CERTIFICATE, .certificate = certificate});
+}
+
 void certificates_add(const KafkaCluster *cluster, MrParts *parts) {
         const char *type = ciphers_key_type(cluster);
 
         add_authority(cluster, "clusterCa", "cluster-ca", type, parts);
         add_authority(cluster, "clientsCa", "clients-ca", type, parts);
         add_operator_certificate(cluster, parts);
+        add_machines_certificate(cluster, parts);
         add_trust(cluster, "clusterCa", "cluster-ca", CLUSTER_TRUST_KEY, parts);
         add_trust(cluster, "clientsCa", "clients-ca", CLIENTS_TRUST_KEY, parts);
         issuers_await_principals(cluster, parts);
@@ -192,7 +207,7 @@ static void add_certificate(const KafkaCluster *cluster, const KafkaNode *node, 
 }
 
 static bool has_own_pair(const KafkaCluster *cluster, const Listener *listener) {
-        return listener_key_pair_file(cluster->arena, listener) != NULL;
+        return listener_keystore_file(cluster, listener) != NULL;
 }
 
 /* Returns the listener endpoints that require a client certificate or, without
@@ -302,31 +317,36 @@ static void add_clients_file(const KafkaCluster *cluster, const KafkaNode *node,
                  told_by(cluster, first_with_clients(cluster), "truststore"), parts);
 }
 
-/* A listener's certificate from a user's Secret. */
-static void add_pair_file(const KafkaCluster *cluster, const KafkaNode *node,
-                          const Listener *listener, MrFileEffect effect, MrParts *parts) {
+/* The content of a listener's key store. NULL: it is left out. */
+static const char *pair_text(const KafkaCluster *cluster, const Listener *listener) {
         MrArena *arena = cluster->arena;
+
+        if (listener_names_machines(cluster, listener))
+                return mr_arena_strf(arena, "@{secret:%s/machines.pem}",
+                                     secret(cluster, MACHINES_SECRET));
         const KeyPairSecret *pair = listener->configuration->key_pair;
         const char *key = key_pair_key(arena, cluster->facts, pair);
         const char *chain = mr_facts_secret(cluster->facts, pair->secret, pair->certificate);
-        MrStrings endpoints = {};
-
         /* Otherwise the listener's checks have refused such a Secret. */
         if (mr_facts_renews_only(cluster->facts) &&
             (!key || mr_chain_read(arena, chain ?: "").n == 0))
-                return;
-        mr_strings_add(arena, &endpoints, listener_endpoint(arena, listener));
-        add_file(cluster, node,
-                 (MrFile){
-                         .name = listener_key_pair_file(arena, listener),
-                         .content = mr_arena_strf(arena, "@{secret:%s/%s}\n@{secret:%s/%s}\n",
-                                                  pair->secret, key ? key : pair->key, pair->secret,
-                                                  pair->certificate),
-                         .effect = effect,
-                         .shows = MR_SHOWS_CERTIFICATE,
-                         .shown_at = endpoints,
-                 },
-                 told_by(cluster, listener_id(arena, listener), "keystore"), parts);
+                return NULL;
+        return mr_arena_strf(arena, "@{secret:%s/%s}\n@{secret:%s/%s}\n", pair->secret,
+                             key ? key : pair->key, pair->secret, pair->certificate);
+}
+
+static void add_pair_file(const KafkaCluster *cluster, const KafkaNode *node,
+                          const Listener *listener, MrFileEffect effect, MrParts *parts) {
+        MrFile file = {.name = listener_keystore_file(cluster, listener),
+                       .content = pair_text(cluster, listener),
+                       .effect = effect,
+                       .shows = MR_SHOWS_CERTIFICATE};
+
+        mr_strings_add(cluster->arena, &file.shown_at, listener_endpoint(cluster->arena, listener));
+        if (file.content)
+                add_file(cluster, node, file,
+                         told_by(cluster, listener_id(cluster->arena, listener), "keystore"),
+                         parts);
 }
 
 void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {

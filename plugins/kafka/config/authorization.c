@@ -3,10 +3,14 @@
 
 #include "authorization.h"
 
+#include <string.h>
+
 #include "plugins/common/java/software.h"
+#include "plugins/common/safe-defaults.h"
 #include "plugins/kafka/acls/rollout.h"
 #include "plugins/kafka/certificates/issuers.h"
 #include "plugins/kafka/cluster/trust.h"
+#include "plugins/kafka/options/authorizer.h"
 #include "plugins/kafka/options/options.h"
 #include "sdk/properties.h"
 #include "str.h"
@@ -154,6 +158,50 @@ static void add_opa(const KafkaCluster *cluster, MrPairs *properties, MrParts *p
         add_all(arena, options, MR_ELEMENTS(options), properties);
 }
 
+static const char *doubled(MrArena *arena, const char *name) {
+        _cleanup_buf_ MrBuf text = {};
+
+        for (; *name; name++)
+                mr_buf_printf(&text, "%c%s", *name, *name == '\\' ? "\\" : "");
+        return mr_arena_strdup(arena, text.data);
+}
+
+static bool is_super_user(const InForce *one, const char *name) {
+        _cleanup_(mr_tree_freep) MrTree *all =
+                super_users_set(in_force_get(one, SUPER_USERS_OPTION) ?: "");
+        _cleanup_free_ char *principal = mr_strf("User:%s", name);
+
+        return mr_tree_get(all, principal);
+}
+
+/* Strimzi and millrace 0.9 drop a single backslash. Nodes that run with such a name keep it,
+ * because an upgrade restarts none. */
+static const char *super_user_in_force(const KafkaCluster *cluster, size_t i, MrParts *parts) {
+        const char *written = cluster->spec->kafka->authorization->super_users.items[i],
+                   *name = super_user_name(cluster->arena, written),
+                   *former = properties_value(cluster->arena, written);
+
+        if (!strchr(written, '\\'))
+                return former;
+        if (mr_streq(name, former) ||
+            safe_defaults_apply(cluster->resource, cluster->facts, MR_DEFAULTS_0_10))
+                return name;
+        IN_FORCE_EACH (one, cluster->facts, cluster->resource)
+                if (is_super_user(&one, former) && !is_super_user(&one, name)) {
+                        safe_defaults_advise(
+                                parts,
+                                mr_arena_strf(cluster->arena,
+                                              "%s is a super user in place of %s, until each "
+                                              "backslash is doubled",
+                                              former, name),
+                                mr_arena_strf(cluster->arena,
+                                              "spec.kafka.authorization.superUsers[%zu]: %s", i,
+                                              doubled(cluster->arena, name)));
+                        return former;
+                }
+        return name;
+}
+
 void authorization_add_options(const KafkaCluster *cluster, const KafkaNode *node,
                                MrPairs *properties, MrParts *parts) {
         const Authorization *authorization = cluster->spec->kafka->authorization;
@@ -174,12 +222,9 @@ void authorization_add_options(const KafkaCluster *cluster, const KafkaNode *nod
                                      ? mr_parts_literal(parts, authorization->authorizer_class)
                                      : own);
         for (size_t i = 0; i < authorization->super_users.n; i++)
-                add_super_user(
-                        cluster->arena,
-                        mr_parts_literal(parts,
-                                         properties_value(cluster->arena,
-                                                          authorization->super_users.items[i])),
-                        properties);
+                add_super_user(cluster->arena,
+                               mr_parts_literal(parts, super_user_in_force(cluster, i, parts)),
+                               properties);
         rollout_add_options(cluster, properties);
 }
 

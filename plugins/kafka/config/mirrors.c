@@ -116,17 +116,32 @@ void mirrors_state_defaults(const KafkaCluster *cluster, MrParts *parts) {
 
 /* --- the options of a topic */
 
-static bool is_copy(const Mirrored *one, const char *topic, MrArena *arena) {
-        const char *prefix =
-                mr_ends_with(mr_tree_get_string(one->config, "replication.policy.class") ?: "",
-                             "IdentityReplicationPolicy")
-                        ? ""
-                        : mr_arena_strf(
-                                  arena, "%s%s", one->alias,
-                                  mr_tree_get_string(one->config, "replication.policy.separator")
-                                          ?: ".");
+static bool is_copy(const Mirrored *one, const char *topic) {
+        _cleanup_free_ char *prefix = mirrored_prefix(one);
 
-        return mr_starts_with(topic, prefix) && mirrored_has_topic(one, topic + strlen(prefix));
+        return prefix && mr_starts_with(topic, prefix) &&
+               mirrored_has_topic(one, topic + strlen(prefix));
+}
+
+/* The mirror's own pass does that; see plugins/connect/copies.c. */
+static void state_raise(const Write *write, const Mirrored *one, const char *from, const char *to) {
+        MrArena *arena = mr_parts_arena(write->parts);
+        const Retention *option = write->option;
+        const char *usual = retention_in(arena, option, options_of(one->source));
+        _cleanup_free_ char *prefix = mirrored_prefix(one);
+
+        if (!prefix || mirrored_has_option(one, option->topic_key) ||
+            mirrored_excludes_option(one, option->topic_key) ||
+            !mr_matches(option->topic_key, "retention[.].*|" TOPIC_POLICY) ||
+            !retention_loses(option, to ? option_canonical(arena, option->key, to) : usual,
+                             from ? option_canonical(arena, option->key, from) : usual))
+                return;
+        mr_parts_caution(
+                write->parts,
+                mr_arena_strf(arena,
+                              "the copy %s%s in %s then keeps as much too, unless it has a "
+                              "KafkaTopic",
+                              prefix, write->topic, one->target->name));
 }
 
 static void guard_option(const MrResource *kafka, const MrEntity *entity, const Write *write) {
@@ -144,11 +159,13 @@ static void guard_option(const MrResource *kafka, const MrEntity *entity, const 
                 return;
         MIRRORED_EACH(one, write->facts) {
                 if (entity->found && is_same(one.source, kafka) &&
-                    mirrored_has_topic(&one, entity->name))
+                    mirrored_has_topic(&one, entity->name)) {
                         /* The brokers may have their default as an override. */
                         (void) guard(write, &one, from,
                                      to ?: mr_pairs_get(options_of(kafka), option->key));
-                if (to && is_same(one.target, kafka) && is_copy(&one, entity->name, arena) &&
+                        state_raise(write, &one, from, to);
+                }
+                if (to && is_same(one.target, kafka) && is_copy(&one, entity->name) &&
                     mirrored_has_option(&one, option->topic_key))
                         mr_parts_caution(parts,
                                          mr_arena_strf(arena,

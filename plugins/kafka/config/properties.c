@@ -86,7 +86,7 @@ static void set_custom(Writer *writer, const char *id, const Listener *listener,
 static void set_listener(Writer *writer, const Listener *listener, MrParts *parts) {
         MrArena *arena = writer->cluster->arena;
         const char *id = listener_id(arena, listener),
-                   *file = listener_key_pair_file(arena, listener);
+                   *file = listener_keystore_file(writer->cluster, listener);
 
         if (listener->inherited) {
                 if (file)
@@ -104,6 +104,8 @@ static void set_listener(Writer *writer, const Listener *listener, MrParts *part
                 set_for(writer, id, "sasl.enabled.mechanisms", "SCRAM-SHA-512");
                 set_for(writer, id, "scram-sha-512.sasl.jaas.config",
                         "org.apache.kafka.common.security.scram.ScramLoginModule required;");
+                if (listener_limits_sessions(writer->cluster, listener))
+                        set_for(writer, id, "scram-sha-512." SESSION_OPTION, SESSION_MS);
         }
         if (listener_has(listener, AUTHENTICATION_OAUTH))
                 oauth_add_options(writer->cluster, listener, id, &writer->pairs, parts);

@@ -112,7 +112,8 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
 
 /* All later code finds these options in spec.kafka.config. */
 static void choose_options(KafkaCluster *cluster) {
-        const bool is_marked = safe_defaults_apply(cluster->resource, cluster->facts);
+        const bool is_marked =
+                safe_defaults_apply(cluster->resource, cluster->facts, MR_DEFAULTS_0_9);
 
         if (!is_marked && !replication_was_chosen(cluster))
                 return;

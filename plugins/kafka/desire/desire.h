@@ -50,3 +50,6 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
                  MrDesired *ret, MrError *err);
 int pool_status(const MrResource *resource, const PoolSpec *spec, const MrFacts *facts,
                 MrTree *status, MrError *err);
+
+/* zones.c */
+void kafka_advise_zones(const KafkaCluster *cluster, MrParts *parts);

@@ -457,6 +457,8 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         ret->sweep_ms = policy_interval_ms(resource);
         if (resource->is_deleted)
                 return 0;
+        kafka_advise_zones(&cluster, ret->parts);
+        revoked_warn(&cluster);
         rollout_report(&cluster, ret);
         factor_tell_tenants(&cluster);
         kafka_assume(&cluster);

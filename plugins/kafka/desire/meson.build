@@ -16,4 +16,5 @@ kafka_sources += files(
   'storage.c',
   'stored-options.c',
   'work.c',
+  'zones.c',
 )

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "internal/balancers.h"
 #include "internal/closed.h"
 #include "plugins/common/java/jmx.h"
 #include "plugins/kafka/cluster/templates.h"
@@ -286,6 +287,42 @@ static void add_for_broker(ServiceMaker *maker, const ListenerView *view, const 
         add_service(maker, service);
 }
 
+static void add_values(const MrTree *annotations, MrTree *all) {
+        MR_TREE_EACH (value, mr_tree_type(annotations) == MR_TREE_MAP ? annotations : NULL) {
+                _cleanup_buf_ MrBuf text = {};
+                if (mr_tree_text(value, &text))
+                        mr_tree_set(mr_tree_need_map(all, mr_tree_key(annotations, value_at)),
+                                    mr_buf_text(&text), NULL);
+        }
+}
+
+static void add_template_values(const ServiceMaker *maker, const KafkaNode *node, const char *name,
+                                MrTree *all) {
+        add_values(mr_tree_find(kafka_template(maker->cluster, node, name), "metadata.annotations",
+                                false),
+                   all);
+}
+
+/* A pool's template replaces that of the Kafka, and a broker's annotations replace those for all
+ * brokers. The replaced ones count too. */
+static const MrTree *with_siblings(const ServiceMaker *maker, const MrTree *configuration) {
+        MrTree *options = mr_parts_own(maker->parts, mr_tree_size(configuration) > 0
+                                                             ? mr_tree_copy(configuration)
+                                                             : mr_tree_new_map()),
+               *all = mr_tree_need_map(options, MR_SIBLING_ANNOTATIONS);
+
+        add_values(mr_tree_find(configuration, "bootstrap.annotations", false), all);
+        add_values(mr_tree_get(configuration, "perBrokerAnnotationsTemplate"), all);
+        MR_TREE_EACH_IN (broker, configuration, "brokers")
+                add_values(mr_tree_get(broker, "annotations"), all);
+        add_template_values(maker, NULL, "externalBootstrapService", all);
+        add_template_values(maker, NULL, "perPodService", all);
+        for (size_t i = 0; i < maker->cluster->n_nodes; i++)
+                if (maker->cluster->nodes[i].is_broker)
+                        add_template_values(maker, &maker->cluster->nodes[i], "perPodService", all);
+        return options;
+}
+
 void kafka_add_services(const KafkaCluster *cluster, MrParts *parts) {
         ServiceMaker maker = {.cluster = cluster, .arena = cluster->arena, .parts = parts};
 
@@ -294,6 +331,8 @@ void kafka_add_services(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < n_listeners(&maker); i++) {
                 ListenerView view = view_of(&maker, i);
                 bool has_own = listener_is(view.listener, LISTENER_OWN_SERVICES);
+                if (listener_is(view.listener, LISTENER_BALANCED))
+                        view.configuration = with_siblings(&maker, view.configuration);
                 /* The bootstrap service of a former type stays for the roll, so it is closed. */
                 if (has_own || logins_close_service(cluster, view.listener, NULL))
                         add_first_contact(&maker, &view);

@@ -98,6 +98,15 @@ static void add_addresses(const KafkaCluster *cluster, const Listener *listener,
                                       : NULL;
         const char *port = contact ? mr_arena_strf(cluster->arena, "@{port:%s}", contact) : NULL;
 
+        /* Clients that need other addresses for the brokers may not reach the service's own. */
+        if (contact && listener_is(listener, LISTENER_OWN_SERVICES) &&
+            listener_overrides_address(cluster, listener)) {
+                if (listener_is(listener, LISTENER_INSIDE))
+                        contact = port = NULL;
+                else if (listener_is(listener, LISTENER_ROUTED) &&
+                         listener_shared_port(cluster, listener) > 0)
+                        port = listener_bootstrap_port(cluster, listener);
+        }
         mr_tree_set_string(entry, "bootstrapServers",
                            contact && !listener_is(listener, LISTENER_MACHINE_PORT)
                                    ? add_service(cluster, listener, contact, port, addresses)
@@ -222,6 +231,7 @@ static void add_pools(const KafkaCluster *cluster, MrTree *status) {
 
 void kafka_status(const KafkaCluster *cluster, MrTree *status) {
         add_listeners(cluster, status);
+        listeners_record_machines(cluster, status);
         add_pools(cluster, status);
         mr_tree_set_string(status, "kafkaVersion", kafka_version_now(cluster));
         mr_tree_set_string(status, "kafkaMetadataState", migration_state(cluster));

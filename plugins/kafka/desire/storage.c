@@ -322,7 +322,7 @@ static size_t wanted_metadata_volume(const Settling *s) {
         size_t asked = storage_metadata_volume(s->storage);
 
         if (storage_volume_at(s->storage, asked)->kraft_metadata == 0 ||
-            !safe_defaults_apply(s->cluster->resource, s->cluster->facts))
+            !safe_defaults_apply(s->cluster->resource, s->cluster->facts, MR_DEFAULTS_0_9))
                 return asked;
         for (size_t i = 0; i < storage_volumes(s->storage); i++)
                 if (storage_volume_at(s->storage, i)->type != STORAGE_EPHEMERAL)

@@ -121,35 +121,6 @@ static bool admits(const MrTree *other, const MrPairs *fields, const char *login
                          mr_pairs_get(fields, PEERS)) == EFFECT_NONE;
 }
 
-/* The first listener of the spec with the same authentication, among the recorded or all. */
-static const Listener *first_like(const KafkaCluster *cluster, const Listener *like,
-                                  const MrTree *recorded) {
-        const Listener *first = NULL;
-
-        LISTENER_EACH (one, cluster->spec->kafka) {
-                if ((like->authentication ? listener_has(one, like->authentication->type)
-                                          : !one->authentication) &&
-                    (!recorded || mr_tree_get(recorded, one->name)) &&
-                    (!first || listener_is_preferred(one, first)))
-                        first = one;
-        }
-        return first;
-}
-
-static void state_moved_accesses(const KafkaCluster *cluster, const Listener *added,
-                                 const MrTree *old) {
-        const Listener *former = first_like(cluster, added, old);
-
-        if (former && first_like(cluster, added, NULL) == added &&
-            (!added->authentication || listener_has(added, AUTHENTICATION_TLS) ||
-             listener_has(added, AUTHENTICATION_SCRAM_SHA_512)))
-                mr_parts_caution(cluster->parts,
-                                 mr_arena_strf(cluster->arena,
-                                               "after the roll, a KafkaAccess that names no "
-                                               "listener moves from %s to %s",
-                                               former->name, added->name));
-}
-
 static void state_new(const Fields *fields, const Listener *listener, const MrTree *others) {
         const char *type = mr_pairs_get(&fields->now, "type"),
                    *login = listener_is_anonymous(listener) ? NULL
@@ -157,7 +128,6 @@ static void state_new(const Fields *fields, const Listener *listener, const MrTr
         bool is_outside =
                 effect_of(&effect_row(listener_openings, "type")->effect, NULL, type) > EFFECT_NONE;
 
-        state_moved_accesses(fields->cluster, listener, others);
         for (size_t i = 0; !is_outside && i < mr_tree_size(others); i++)
                 if (admits(mr_tree_at(others, i), &fields->now, login))
                         return;

@@ -394,13 +394,15 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
                 warn_of_bootstrap(cluster, i, parts);
                 warn_of_authentication(cluster, i, parts);
                 warn_of_anonymous(cluster, i, parts);
-                listener_advise_peers(cluster, i, parts);
+                listener_advise(cluster, i, parts);
         }
 }
 
 bool listener_is_preferred(const Listener *a, const Listener *b) {
-        bool is_indirect = listener_is(a, LISTENER_OWN_SERVICES);
+        const bool is_indirect = listener_is(a, LISTENER_OWN_SERVICES);
 
+        if ((a->tls > 0) != (b->tls > 0))
+                return a->tls > 0;
         return is_indirect != listener_is(b, LISTENER_OWN_SERVICES) ? !is_indirect
                                                                     : strcmp(a->name, b->name) < 0;
 }

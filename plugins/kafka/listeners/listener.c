@@ -199,20 +199,32 @@ const char *listener_bootstrap_host(const Listener *listener) {
         return configuration && configuration->bootstrap ? configuration->bootstrap->host : NULL;
 }
 
-const char *listener_bootstrap_port(const KafkaCluster *cluster, const Listener *listener) {
-        const KafkaNode *first = NULL;
-        int64_t port = 0;
+int64_t listener_shared_port(const KafkaCluster *cluster, const Listener *listener) {
+        int64_t port = -1;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const KafkaNode *node = &cluster->nodes[i];
-                if (!node->is_broker)
-                        continue;
-                if (!first) {
-                        first = node;
-                        port = declared_port(listener, node->id);
-                } else if (port != declared_port(listener, node->id))
-                        port = 0;
+                const int64_t own = declared_port(listener, cluster->nodes[i].id);
+                if (cluster->nodes[i].is_broker)
+                        port = port < 0 || port == own ? own : 0;
         }
+        return port < 0 ? 0 : port;
+}
+
+bool listener_overrides_address(const KafkaCluster *cluster, const Listener *listener) {
+        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
+             node++)
+                if (node->is_broker && (declared_port(listener, node->id) > 0 ||
+                                        advertised_host(cluster->arena, listener, node)))
+                        return true;
+        return false;
+}
+
+const char *listener_bootstrap_port(const KafkaCluster *cluster, const Listener *listener) {
+        const int64_t port = listener_shared_port(cluster, listener);
+        const KafkaNode *first = cluster->nodes;
+
+        while (!first->is_broker)
+                first++;
         if (port > 0)
                 return mr_arena_strf(cluster->arena, "%" PRId64, port);
         return mr_arena_strf(cluster->arena, "@{port:%s/%s}", first->name,
@@ -301,22 +313,26 @@ static void add_configured(const KafkaCluster *cluster, const Listener *listener
                 add_name(arena, names, bootstrap->alternative_names.items[k]);
 }
 
-void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrStrings *names) {
+void listener_add_names(const KafkaCluster *cluster, const Listener *listener,
+                        const KafkaNode *node, MrStrings *names) {
         MrArena *arena = cluster->arena;
 
-        LISTENER_EACH (listener, cluster->spec->kafka) {
-                if (listener->tls && listener_is(listener, LISTENER_INSIDE) &&
-                    listener_is(listener, LISTENER_OWN_SERVICES))
-                        add_service_names(cluster, listener, node, names);
-                if (listener->configuration)
-                        add_configured(cluster, listener, node, names);
-                if (listener->tls &&
-                    (listener_is(listener, LISTENER_OUTSIDE) || listener_has_domain(listener)))
-                        add_name(arena, names, listener_host_in_use(cluster, listener, node));
-                if (listener->tls && listener_is(listener, LISTENER_OUTSIDE))
-                        add_first_contact(cluster, listener, names);
-                add_name(arena, names, listener_former_host(cluster, listener, node));
-        }
+        if (listener->tls && listener_is(listener, LISTENER_INSIDE) &&
+            listener_is(listener, LISTENER_OWN_SERVICES))
+                add_service_names(cluster, listener, node, names);
+        if (listener->configuration)
+                add_configured(cluster, listener, node, names);
+        if (listener->tls &&
+            (listener_is(listener, LISTENER_OUTSIDE) || listener_has_domain(listener)))
+                add_name(arena, names, listener_host_in_use(cluster, listener, node));
+        if (listener->tls && listener_is(listener, LISTENER_OUTSIDE))
+                add_first_contact(cluster, listener, names);
+        add_name(arena, names, listener_former_host(cluster, listener, node));
+}
+
+void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrStrings *names) {
+        LISTENER_EACH (listener, cluster->spec->kafka)
+                listener_add_names(cluster, listener, node, names);
 }
 
 /* --- peers */
@@ -339,7 +355,7 @@ bool listener_is_guarded(const KafkaCluster *cluster, const Listener *listener) 
                         return true;
         return is_restricted(cluster, listener) &&
                (mr_environment(cluster->facts)->has_services ||
-                safe_defaults_apply(cluster->resource, cluster->facts));
+                safe_defaults_apply(cluster->resource, cluster->facts, MR_DEFAULTS_0_9));
 }
 
 void listener_advise_peers(const KafkaCluster *cluster, size_t i, MrParts *parts) {
@@ -409,59 +425,7 @@ const char *listener_key_pair_file(MrArena *arena, const Listener *listener) {
         return mr_arena_strf(arena, "listener-%s-%" PRId64 ".pem", listener->name, listener->port);
 }
 
-/* --- custom authentication */
-
-#define SECRETS_FOLDER "/opt/kafka/custom-authn-secrets/custom-listener-"
-
-/* Secret names cannot contain an underscore, so it is a safe separator. */
-const char *listener_secret_file(MrArena *arena, const Listener *listener, const SecretKey *key) {
-        return mr_arena_strf(arena, "custom-%s-%" PRId64 "_%s_%s", listener->name, listener->port,
-                             key->secret, key->key);
-}
-
-/* Finds the listener's Secret whose Strimzi mount path starts `text`. The longest match wins,
- * because "ca.crt" is a prefix of "ca.crt.old". */
-static const SecretKey *named_secret(MrArena *arena, const Listener *listener, const char *text,
-                                     size_t *ret_size) {
-        const MrList *secrets = &listener->authentication->secrets;
-        const SecretKey *found = NULL;
-
-        *ret_size = 0;
-        for (size_t i = 0; i < secrets->n; i++) {
-                const SecretKey *key = (const SecretKey *) secrets->items + i;
-                const char *path =
-                        mr_arena_strf(arena, SECRETS_FOLDER "%s-%" PRId64 "/%s/%s", listener->name,
-                                      listener->port, key->secret, key->key);
-                if (!mr_starts_with(text, path) || strlen(path) <= *ret_size)
-                        continue;
-                *ret_size = strlen(path);
-                found = key;
-        }
-        return found;
-}
-
-const char *listener_secret_text(MrParts *parts, const Listener *listener, const char *text) {
-        MrArena *arena = mr_parts_arena(parts);
-        _cleanup_buf_ MrBuf out = {};
-
-        for (const char *next; (next = strstr(text, SECRETS_FOLDER));) {
-                size_t size;
-                const SecretKey *key = named_secret(arena, listener, next, &size);
-                if (!key)
-                        size = strlen(SECRETS_FOLDER);
-                mr_buf_puts(&out,
-                            mr_parts_literal(
-                                    parts, mr_arena_strndup(arena, text, (size_t) (next - text))));
-                if (key)
-                        mr_buf_printf(&out, "@{file:%s}",
-                                      listener_secret_file(arena, listener, key));
-                else
-                        mr_buf_puts(&out, SECRETS_FOLDER);
-                text = next + size;
-        }
-        mr_buf_puts(&out, mr_parts_literal(parts, text));
-        return mr_arena_strdup(arena, mr_buf_text(&out));
-}
+/* --- options */
 
 bool listener_option_is_forbidden(const char *key) {
         return mr_starts_with(key, "ssl.keystore.");

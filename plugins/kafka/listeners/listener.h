@@ -77,3 +77,28 @@ void listeners_warn(const KafkaCluster *cluster, MrParts *parts);
 
 /* Whether a KafkaAccess that names no listener takes `a` before `b`. */
 bool listener_is_preferred(const Listener *a, const Listener *b);
+
+/* A client logs in again after this time, so its connection ends with its password. */
+#define SESSION_OPTION "connections.max.reauth.ms"
+#define SESSION_MS "3600000"
+/* Whether millrace sets that option for the listener. */
+bool listener_limits_sessions(const KafkaCluster *cluster, const Listener *listener);
+
+/* A change of a node's certificate restarts it, and a restart may move it to another machine. So
+ * listeners on the ports of machines present a certificate of their own, which brokers reload. */
+#define MACHINES_SECRET "kafka-machines"
+#define MACHINES_KEY "machineAddresses" /* in the status */
+bool listener_names_machines(const KafkaCluster *cluster, const Listener *listener);
+/* The names of that certificate. There are none if no listener presents it. */
+MrStrings listeners_machine_names(const KafkaCluster *cluster);
+void listeners_record_machines(const KafkaCluster *cluster, MrTree *status);
+/* The file of a listener that does not present the node's certificate, or NULL. */
+const char *listener_keystore_file(const KafkaCluster *cluster, const Listener *listener);
+void listener_advise(const KafkaCluster *cluster, size_t i, MrParts *parts);
+/* Adds the names that the certificate of the listener needs on this broker. */
+void listener_add_names(const KafkaCluster *cluster, const Listener *listener,
+                        const KafkaNode *node, MrStrings *names);
+/* Whether the spec gives a broker another host or port to advertise. */
+bool listener_overrides_address(const KafkaCluster *cluster, const Listener *listener);
+/* The port that the spec gives all brokers to advertise, or 0. */
+int64_t listener_shared_port(const KafkaCluster *cluster, const Listener *listener);

@@ -3,6 +3,8 @@ listener_effect_sources = files('effects.c')
 kafka_sources += listener_effect_sources + files(
   'change.c',
   'check.c',
+  'custom-secrets.c',
+  'defaults.c',
   'exposure.c',
   'ids.c',
   'listener.c',

@@ -30,7 +30,7 @@ const char *listeners_allow_urls(const KafkaCluster *cluster, const KafkaNode *n
          */
         if (!urls || sasl_setting(&sasl, ALLOWED_URLS) ||
             (told && !mr_tree_get(told, ALLOWED_URLS_NOTE) &&
-             !safe_defaults_apply(cluster->resource, cluster->facts)))
+             !safe_defaults_apply(cluster->resource, cluster->facts, MR_DEFAULTS_0_9)))
                 return NULL;
         return mr_arena_strf(cluster->arena, "-D" ALLOWED_URLS "=%s", urls);
 }

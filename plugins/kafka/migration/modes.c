@@ -13,7 +13,7 @@ static int refuse_old_spec(MrError *err) {
 }
 
 int migration_admit(const MrResource *resource, MrError *err) {
-        const char *state = mr_tree_find_string(resource->tree, "status.kafkaMetadataState");
+        const char *state = mr_tree_find_string(mr_resource_status(resource), "kafkaMetadataState");
 
         /* A finish leaves the request to migrate in place. */
         return state && mr_matches(state, "(Pre)?KRaft") && cluster_has_zookeeper(resource) &&

@@ -20,6 +20,21 @@ static bool inherits_authorizer(const Inherited *inherited) {
         return !mr_is_empty(mr_pairs_get(&inherited->options.config, AUTHORIZER_OPTION));
 }
 
+const char *super_user_name(MrArena *arena, const char *written) {
+        _cleanup_buf_ MrBuf doubled = {};
+
+        if (!strchr(written, '\\'))
+                return written;
+        for (const char *at = written; *at; at++) {
+                mr_buf_putc(&doubled, *at);
+                if (*at != '\\' || (at[1] == 'u' && strspn(at + 2, "0123456789abcdefABCDEF") >= 4))
+                        continue;
+                mr_buf_putc(&doubled, '\\');
+                at += at[1] == '\\';
+        }
+        return properties_value(arena, doubled.data);
+}
+
 Rights rights_in_spec(const MrResource *kafka, const char *principal, MrArena *arena) {
         const KafkaSpec *spec = kafka->spec;
         const Authorization *authorization = spec->kafka->authorization;
@@ -29,7 +44,7 @@ Rights rights_in_spec(const MrResource *kafka, const char *principal, MrArena *a
                 return RIGHTS_ALL;
         for (size_t i = 0; authorization && name && i < authorization->super_users.n; i++) {
                 const char *item = authorization->super_users.items[i];
-                if (mr_streq(strchr(item, '\\') ? properties_value(arena, item) : item, name + 1))
+                if (mr_streq(super_user_name(arena, item), name + 1))
                         return RIGHTS_ALL;
         }
         return mr_is_word(mr_pairs_get(&spec->kafka->config, EVERYONE_OPTION), "true")
@@ -86,7 +101,7 @@ bool leniency_lacks_super_user(const MrFacts *facts, const MrResource *kafka, Mr
         for (size_t i = 0; authorization && i < authorization->super_users.n; i++) {
                 const char *principal =
                         mr_arena_strf(arena, "User:%s",
-                                      properties_value(arena, authorization->super_users.items[i]));
+                                      super_user_name(arena, authorization->super_users.items[i]));
                 IN_FORCE_EACH (one, facts, kafka)
                         if (rights_on_node(&one, principal) == RIGHTS_UNLESS_ACL)
                                 return true;

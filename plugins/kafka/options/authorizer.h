@@ -51,6 +51,9 @@ typedef struct SuperUsers {
         const char *lasting, *temporary;
 } SuperUsers;
 
+/* The name that an item of superUsers stands for. A backslash stands for itself. But Strimzi writes
+ * the item into a properties file as it is, so two of them mean one, and \uXXXX is a character. */
+const char *super_user_name(MrArena *arena, const char *written);
 /* `count` is the value of TEMPORARY_OPTION. Both may be NULL. */
 SuperUsers super_users_split(MrArena *arena, const char *list, const char *count);
 SuperUsers super_users_of(MrArena *arena, const MrTree *settings);

@@ -374,7 +374,10 @@ static const MrField kafka_status_fields[] = {
                .doc = "Dynamic options and default quotas that Kafka had at its adoption, each "
                       "with the spec's value at that time. They stay until the spec has another "
                       "value."),
-        SAFE_DEFAULTS_ROW,
+        SAFE_DEFAULTS_ROWS,
+        MR_STRINGS("machineAddresses", MrUnread, texts, .flags = MR_REWRITTEN,
+                   .if_lost = MR_LOST_OBSERVED_AGAIN,
+                   .doc = "Addresses of the machines in the certificate of node ports."),
         MR_MAP(KAFKA_CHOSEN_KEY, MrUnread, pairs, .flags = MR_REWRITTEN,
                .if_lost = MR_LOST_OBSERVED_AGAIN,
                .doc = "Options that spec.kafka.config leaves out, with the safe values that "

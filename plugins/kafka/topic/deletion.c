@@ -53,7 +53,8 @@ void topic_delete(const Topic *topic) {
          */
         mr_parts_notes(topic->out->parts)->doubt =
                 is_unrecorded(topic) ? "no status shows that this resource has managed it"
-                                     : doubt_of_known(topic);
+                : mr_streq(topic->name, SCHEMAS_TOPIC) ? "a schema registry keeps its state there"
+                                                       : doubt_of_known(topic);
         topic_add(topic, (MrEntity){.reason = "its KafkaTopic was deleted"});
 }
 

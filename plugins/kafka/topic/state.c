@@ -1,6 +1,6 @@
-/* Topics in which Kafka or Connect keeps its state. Both find the partition of a key from the
- * number of partitions, and rebuild the state from the whole log. A change that breaks this is left
- * out, and the rest of the spec applies. */
+/* Topics in which Kafka, Connect, a connector or a schema registry keeps its state. All depend on
+ * the number of partitions, and rebuild the state from the whole log. A change that breaks this is
+ * left out, and the rest of the spec applies. */
 
 #include "topic.h"
 
@@ -9,6 +9,9 @@
 #include "internal/kafka-rules.h"
 #include "internal/tenants.h"
 #include "plugins/common/effect.h"
+#include "plugins/common/history.h"
+#include "plugins/common/mirrored.h"
+#include "sdk/strays.h"
 
 #define REASON "InternalTopic"
 #define REMOTE_RETENTION "rlmm.config.remote.log.metadata.topic.retention.ms"
@@ -39,26 +42,73 @@ static void impose(const char *keeper, MrPairs *spec, const char *field, const c
         mr_pairs_set(mr_parts_arena(parts), spec, field, value);
 }
 
+/* A topic whose shape is known, and who keeps its state there. */
+typedef struct Kept {
+        const OwnTopic *own; /* NULL: it is no such topic */
+        const char *keeper;
+} Kept;
+
+/* A connector of another namespace must name this Kafka, or anyone could make a topic keep its
+ * messages for ever. */
+static const MrResource *history_keeper(const TopicChange *change) {
+        const MrResource *kafka = change->policy->kafka, *connector;
+
+        for (size_t i = 0;
+             kafka && (connector = mr_facts_next_resource(change->facts, "KafkaConnector", &i));) {
+                if (connector->is_deleted || !mr_streq(history_topic(connector), change->name))
+                        continue;
+                const MrResource *named =
+                        mirrored_kafka(change->facts, connector->ns,
+                                       history_option(connector, "bootstrap.servers"));
+                if (mr_streq(connector->ns, kafka->ns)
+                            ? !named || (mr_streq(named->name, kafka->name) &&
+                                         mr_streq(named->ns, kafka->ns))
+                            : named && mr_streq(named->name, kafka->name) &&
+                                      mr_streq(named->ns, kafka->ns) &&
+                                      mr_facts_remembered(change->facts, MR_STATE_USER_FACT))
+                        return connector;
+        }
+        return NULL;
+}
+
+static Kept kept_of(const TopicChange *change, MrArena *arena) {
+        static const OwnTopic schemas = {SCHEMAS_TOPIC, .policy = "compact"},
+                              history = {"", .policy = "delete"};
+
+        if (own_topic_find(change->name))
+                return (Kept){own_topic_find(change->name), "Kafka"};
+        if (mr_streq(change->name, SCHEMAS_TOPIC))
+                return (Kept){&schemas, "a schema registry"};
+        const MrResource *connector = history_keeper(change);
+        return connector ? (Kept){&history, mr_arena_strf(arena, "KafkaConnector/%s/%s",
+                                                          connector->ns, connector->name)}
+                         : (Kept){};
+}
+
 /* Running brokers already count with the partitions of their option. */
-static void shape_own(const KafkaPolicy *policy, const OwnTopic *own, MrPairs *spec,
-                      MrParts *parts) {
+static void shape_own(const KafkaPolicy *policy, Kept kept, MrPairs *spec, MrParts *parts) {
+        const OwnTopic *own = kept.own;
         int64_t n;
         const char *partitions =
-                policy->kafka
+                !own->partitions_option ? "1"
+                : policy->kafka
                         ? mr_pairs_get(&policy->brokers, own->partitions_option) ?: USUAL_PARTITIONS
                         : "";
         if (mr_parse_int(partitions, &n) < 0)
                 partitions = mr_pairs_get(spec, TOPIC_PARTITIONS) ?: USUAL_PARTITIONS;
-        impose("Kafka", spec, TOPIC_PARTITIONS, partitions, &more_partitions, parts);
-        impose("Kafka", spec, TOPIC_POLICY, own->policy, &other_policy, parts);
+        impose(kept.keeper, spec, TOPIC_PARTITIONS, partitions, &more_partitions, parts);
+        impose(kept.keeper, spec, TOPIC_POLICY, own->policy, &other_policy, parts);
         if (!mr_streq(own->policy, "delete"))
                 return;
-        impose("Kafka", spec, "retention.ms", "-1", &less_retention, parts);
-        impose("Kafka", spec, "retention.bytes", "-1", &less_retention, parts);
+        impose(kept.keeper, spec, "retention.ms", "-1", &less_retention, parts);
+        impose(kept.keeper, spec, "retention.bytes", "-1", &less_retention, parts);
 }
 
 static const char *user_of(const TopicChange *change) {
-        return mr_facts_remembered(change->facts, MR_STATE_USER_FACT);
+        const char *user = mr_facts_remembered(change->facts, MR_STATE_USER_FACT);
+
+        /* Unlike the topics of workers, a history is not compacted. */
+        return mr_starts_with(user ?: "", "KafkaConnector/") ? NULL : user;
 }
 
 /* The spec of the topic's user, if that is a KafkaConnect beside this Kafka that names its
@@ -86,7 +136,7 @@ static const MrTree *sure_user_of(const TopicChange *change, MrArena *arena) {
 }
 
 bool topic_needs_compaction(const TopicChange *change, MrArena *arena) {
-        const OwnTopic *own = own_topic_find(change->name);
+        const OwnTopic *own = kept_of(change, arena).own;
 
         return own ? mr_streq(own->policy, "compact") : sure_user_of(change, arena) != NULL;
 }
@@ -103,12 +153,12 @@ static void warn_of_user(const TopicChange *change, const char *policy, MrParts 
 }
 
 void topic_shape_state(const TopicChange *change, MrParts *parts) {
-        const OwnTopic *own = own_topic_find(change->name);
+        const Kept kept = kept_of(change, mr_parts_arena(parts));
         const MrTree *connect = sure_user_of(change, mr_parts_arena(parts));
         MrPairs *spec = &change->merge->spec;
 
-        if (own)
-                return shape_own(change->policy, own, spec, parts);
+        if (kept.own)
+                return shape_own(change->policy, kept, spec, parts);
         if (!connect)
                 return warn_of_user(change, mr_pairs_get(spec, TOPIC_POLICY), parts);
         const char *configs = mr_tree_get_string(connect, "configStorageTopic")
@@ -121,9 +171,9 @@ void topic_shape_state(const TopicChange *change, MrParts *parts) {
 
 /* Connect works only with compacted topics, so any other of that name has none of its state. */
 static const char *keeper_of(const TopicChange *change, MrArena *arena) {
-        if (own_topic_find(change->name))
-                return "Kafka";
-        return user_of(change) && topic_is_compacted(change, arena) ? user_of(change) : NULL;
+        return kept_of(change, arena).keeper
+                       ?: user_of(change) && topic_is_compacted(change, arena) ? user_of(change)
+                                                                               : NULL;
 }
 
 static bool expires(const TopicChange *change, const OwnTopic *own) {
@@ -135,7 +185,7 @@ static bool expires(const TopicChange *change, const OwnTopic *own) {
 
 static bool stays(const TopicChange *change, const char *keeper, const char *field,
                   MrParts *parts) {
-        const OwnTopic *own = own_topic_find(change->name);
+        const OwnTopic *own = kept_of(change, mr_parts_arena(parts)).own;
         const TopicMerge *merge = change->merge;
         const char *to = mr_pairs_get(&merge->target, field),
                    *kept = mr_pairs_get(&merge->kafka, field);
@@ -173,6 +223,8 @@ static MrPair cure_of(const TopicChange *change, const OwnTopic *own, MrArena *a
                         policy ? mr_streq(policy, "compact") : topic_is_compacted(change, arena);
                 return (MrPair){is_sound ? NULL : TOPIC_POLICY, "compact"};
         }
+        if (policy && strstr(policy, "compact") && !own->partitions_option)
+                return (MrPair){TOPIC_POLICY, "delete"};
         if (*msec != '-' && !(mr_streq(own->name, OWN_TOPIC_REMOTE) &&
                               mr_streq(msec, mr_pairs_get(brokers, REMOTE_RETENTION))))
                 return (MrPair){"retention.ms", "-1"};
@@ -180,7 +232,8 @@ static MrPair cure_of(const TopicChange *change, const OwnTopic *own, MrArena *a
 }
 
 static void warn_of_damage(const TopicChange *change, MrParts *parts) {
-        const OwnTopic *own = own_topic_find(change->name);
+        const Kept kept = kept_of(change, mr_parts_arena(parts));
+        const OwnTopic *own = kept.own;
 
         if (!own)
                 return warn_of_user(change, topic_value_after(change->merge, TOPIC_POLICY), parts);
@@ -188,8 +241,8 @@ static void warn_of_damage(const TopicChange *change, MrParts *parts) {
         if (cure.key)
                 mr_parts_warn(
                         parts, REASON,
-                        "the retention of %s deletes Kafka's state; set %s: %s in spec.config",
-                        own->name, cure.key, cure.value);
+                        "the cleanup of %s deletes the state of %s; set %s: %s in spec.config",
+                        change->name, kept.keeper, cure.key, cure.value);
 }
 
 static void leave_out(const TopicChange *change, const char *keeper, MrParts *parts) {

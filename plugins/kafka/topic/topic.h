@@ -6,6 +6,9 @@
 #include "plugins/common/version.h"
 #include "plugins/kafka/policy/policy.h"
 
+/* Where a schema registry keeps its state by default. */
+#define SCHEMAS_TOPIC "_schemas"
+
 typedef struct TopicSpec {
         const char *name;
         MrUnread unread; /* topic_fields() reads the rest from the document */

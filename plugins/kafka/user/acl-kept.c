@@ -15,7 +15,10 @@ static const char *kept_rights(const User *user) {
         if (user_gets_all_rights(user))
                 why = ((const KafkaSpec *) user->policy.kafka->spec)->kafka->authorization
                               ? "while it is in superUsers"
-                              : "until the cluster uses ACLs";
+                      : !user_has_type(user->spec, USER_TLS)
+                              ? "until the cluster uses ACLs"
+                              : "until it expires. To end that, give the Kafka "
+                                "spec.kafka.authorization, or replace and drop its clients CA";
         IN_FORCE_EACH (one, user->facts, why ? NULL : user->policy.kafka)
                 if (rights_on_node(&one, user_principal(user)) == RIGHTS_ALL)
                         why = "until the nodes have restarted";

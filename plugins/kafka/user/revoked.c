@@ -8,7 +8,6 @@
 
 #include "desired.h"
 #include "internal/assumed.h"
-#include "internal/clocks.h"
 #include "internal/tenant-notes.h"
 #include "plugins/common/in-force.h"
 #include "sdk/approval.h"
@@ -102,25 +101,9 @@ void user_record_certificate(const User *user) {
 
 /* --- a name that returns */
 
-static bool is_trusted(const MrTree *record, const MrTree *entry) {
-        const MrTree *keys = mr_tree_get(entry, "keys");
-
-        for (size_t i = 0; i < mr_tree_size(keys); i++)
-                if (mr_tree_has_string(mr_tree_get(record, "trusted"),
-                                       mr_tree_string(mr_tree_at(keys, i)) ?: ""))
-                        return true;
-        return mr_tree_size(keys) == 0;
-}
-
-/* The seconds for which a revoked certificate of this name may still be valid, or 0. A broker's
- * clock may be a little behind, and a jump of all clocks does not count. */
 static int64_t seconds_left(const User *user, const char *name) {
-        const MrTree *record = mr_tree_get(view_of(user), MR_REVOKED_RECORD),
-                     *entry = mr_tree_get(mr_tree_get(record, "names"), name);
-        const int64_t left = mr_tree_get_int(entry, "until", 0) + MR_CLOCK_TOLERANCE_SEC -
-                             (mr_facts_now(user->facts) - mr_facts_jump(user->facts));
-
-        return entry && left > 0 && is_trusted(record, entry) ? left : 0;
+        return revoked_seconds_left(user->facts, mr_tree_get(view_of(user), MR_REVOKED_RECORD),
+                                    name);
 }
 
 static bool is_being_recorded(const User *user, const char *name) {

@@ -162,7 +162,7 @@ static const char *asked_entity(const Section *section, const MrResource *resour
 
 /* The entity that the user managed in its last status; NULL: none. */
 static const char *managed_entity(const Section *section, const MrResource *resource) {
-        return mr_tree_get_string(mr_tree_find(resource->tree, "status.manages", false),
+        return mr_tree_get_string(mr_tree_find(mr_resource_status(resource), "manages", false),
                                   section->key);
 }
 

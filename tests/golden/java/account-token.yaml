@@ -25,6 +25,7 @@ apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaConnect
 metadata: {name: w}
 spec:
+  config: {consumer.isolation.level: read_uncommitted}
   replicas: 1
   version: 4.3.1
   bootstrapServers: c-kafka-bootstrap:9093

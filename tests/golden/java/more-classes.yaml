@@ -5,6 +5,7 @@ spec:
   replicas: 1
   bootstrapServers: k:9092
   config:
+    consumer.isolation.level: read_uncommitted
     config.providers: env
     config.providers.env.class: io.strimzi.kafka.EnvVarConfigProvider
     client.id: ${strimzisecrets:s:k}

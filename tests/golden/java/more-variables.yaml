@@ -2,6 +2,7 @@ apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata: {name: c}
 spec:
+  config: {consumer.isolation.level: read_uncommitted}
   replicas: 1
   bootstrapServers: k:9092
   template:

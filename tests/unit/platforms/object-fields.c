@@ -319,6 +319,22 @@ static MrTree *fields_of(const MrTree *object, const MrTree *beside) {
         return ret;
 }
 
+/* A file of options that has a password is in the node's Secret. It counts like any other. */
+static MrTree *with_private_files(const MrManifests *manifests, const MrManifest *manifest) {
+        _cleanup_free_ char *name = mr_strf("%s-files", manifest->name);
+        const MrManifest *secret = mr_manifests_find(manifests, "Secret", manifest->ns, name);
+        MrTree *body = mr_tree_copy(manifest->body);
+        _cleanup_(mr_tree_freep) MrTree *files = secret && mr_streq(manifest->kind, "ConfigMap")
+                                                         ? mr_json_parse(secret->payload)
+                                                         : NULL;
+
+        MR_TREE_EACH (text, files)
+                if (mr_ends_with(mr_tree_key(files, text_at), ".properties"))
+                        mr_tree_set(mr_tree_need_map(body, "data"), mr_tree_key(files, text_at),
+                                    mr_tree_copy(text));
+        return body;
+}
+
 void object_fields(const MrManifests *manifests, MrTree *ret) {
         for (size_t i = 0; i < mr_manifests_size(manifests); i++) {
                 const MrManifest *manifest = mr_manifests_at(manifests, i);
@@ -334,6 +350,7 @@ void object_fields(const MrManifests *manifests, MrTree *ret) {
                                 ? mr_manifests_find(manifests, is_set ? "ConfigMap" : "StatefulSet",
                                                     manifest->ns, manifest->node)
                                 : NULL;
-                mr_tree_set(ret, key, fields_of(manifest->body, beside ? beside->body : NULL));
+                _cleanup_(mr_tree_freep) MrTree *body = with_private_files(manifests, manifest);
+                mr_tree_set(ret, key, fields_of(body, beside ? beside->body : NULL));
         }
 }

@@ -364,7 +364,7 @@ static void a_mirror_keeps_the_options_that_name_its_topics(void **state) {
         }
 }
 
-static void other_changes_of_a_mirror_do_not_wait(void **state) {
+static void of_other_changes_only_another_source_waits(void **state) {
         Fixture *f = *state;
 
         meet(f, "s", "t", "s:9092,more:9092", "replication.policy.separator: '.'");
@@ -376,8 +376,7 @@ static void other_changes_of_a_mirror_do_not_wait(void **state) {
         assert_non_null(entity_of(f, SOURCE));
         assert_non_null(mr_parts_losses(f->desired.parts));
         meet(f, "s", "t", "other:9092", "");
-        assert_false(is_warned(f->desired.parts, "HideState", ""));
-        assert_non_null(mr_tree_element(mr_parts_losses(f->desired.parts), "reason", MR_CAUTION));
+        assert_true(is_warned(f->desired.parts, "HideState", "another Kafka"));
 }
 
 static void a_mirror_keeps_its_target_while_its_group_waits(void **state) {
@@ -530,7 +529,7 @@ int main(void) {
                 TEST(an_older_mirror_keeps_its_options_and_gets_the_lines),
                 TEST(a_mirror_keeps_its_aliases_until_the_approval),
                 TEST(a_mirror_keeps_the_options_that_name_its_topics),
-                TEST(other_changes_of_a_mirror_do_not_wait),
+                TEST(of_other_changes_only_another_source_waits),
                 TEST(a_mirror_keeps_its_target_while_its_group_waits),
                 TEST(an_adoption_rewrites_a_mirror_only_if_it_needs_the_old_workers),
                 TEST(a_mirror_names_its_failed_connector_for_the_verdict),

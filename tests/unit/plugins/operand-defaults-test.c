@@ -166,10 +166,43 @@ static void a_grown_cluster_is_told_what_holds_its_minimum(void **state _unused_
         assert_true(is_warned(parts, "Replication", "fewer than three replicas"));
 }
 
+static void the_mark_of_0_9_gives_no_later_default(void **state _unused_) {
+        static const struct {
+                const char *nodes, *claims, *status;
+                bool is_newest;
+        } cases[] = {
+                {.is_newest = true},
+                {ONE_NODE(MARKED)},
+                {ONE_NODE(BOTH ", \"millrace.note.safe-defaults\": \"2\""), .is_newest = true},
+                {.claims = CLAIM(WITH_DATA ", \"safe_defaults\": true")},
+                {.claims = CLAIM(WITH_DATA ", \"safe_defaults\": true, \"defaults_generation\": 2"),
+                 .is_newest = true},
+                {.status = "{\"safeDefaults\": true}"},
+                {.status = "{\"safeDefaults\": true, \"defaultsGeneration\": 2}",
+                 .is_newest = true},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(world_freep) World *world = world_of(
+                        "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\n"
+                        "spec: {kafka: {version: 4.3.1, listeners: [{name: a, port: 9092, type: "
+                        "internal, tls: true, authentication: {type: scram-sha-512}}]}}\n" POOL(
+                                "a", "1", "broker, controller", ""));
+                world_see_nodes(world, cases[i].nodes ?: "{}");
+                world_see_claims(world, cases[i].claims ?: "{}");
+                store_status(world_find(world, "Kafka", "c"), cases[i].status ?: "{}");
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                const MrPart *file = parts_find(parts, MR_PART_FILE, "c-a-0", "server.properties");
+                assert_int_equal(!!strstr(file->file.content, "reauth"), cases[i].is_newest);
+                assert_int_equal(is_warned(parts, "FormerDefaults", "reauth"), !cases[i].is_newest);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_new_cluster_follows_its_brokers),
                 cmocka_unit_test(only_a_cluster_that_began_empty_is_new),
+                cmocka_unit_test(the_mark_of_0_9_gives_no_later_default),
                 cmocka_unit_test(the_minimum_rises_only_when_every_topic_has_three_replicas),
                 cmocka_unit_test(a_grown_cluster_is_told_what_holds_its_minimum),
                 cmocka_unit_test(an_older_cluster_gets_one_warning_with_all_lines),

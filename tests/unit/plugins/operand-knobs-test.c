@@ -196,8 +196,9 @@ static void jmx_with_and_without_users(void **state _unused_) {
                 has_option(&s, "c-zookeeper-0", "-Dcom.sun.management.jmxremote.host=127.0.0.1"));
         assert_true(
                 parts_find(s.parts, MR_PART_ENDPOINT, "c-zookeeper-0", "jmx")->endpoint.is_guarded);
-        assert_false(
-                parts_find(s.parts, MR_PART_ENDPOINT, "c-kafka-0", "jmx")->endpoint.is_guarded);
+        assert_string_equal(
+                parts_find(s.parts, MR_PART_ENDPOINT, "c-kafka-0", "jmx")->endpoint.peers.items[0],
+                "own-machines");
 }
 
 static void the_rack_is_a_label_of_the_host(void **state _unused_) {

@@ -354,6 +354,7 @@ static void a_mirror_has_the_options_of_strimzi(void **state _unused_) {
                 "consumer.isolation.level: read_committed\n"
                 "groups: c.*\n"
                 "name: s->t.MirrorSourceConnector\n"
+                "producer.override.max.request.size: \"33554432\"\n"
                 "replication.factor: \"-1\"\n"
                 "source.cluster.alias: s\n"
                 "source.cluster.bootstrap.servers: s:9093\n"

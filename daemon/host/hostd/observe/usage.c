@@ -92,9 +92,17 @@ static MrTree *json_of(const HostDir *claim, const char *name, char **message) {
 }
 
 static void copy_members(MrTree *to, const MrTree *from) {
-        static const char *const names[] = {"class",       "storage_class", "ephemeral", "size",
-                                            "delete",      "marker",        "disk",      "restored",
-                                            "handed_over", "safe_defaults"};
+        static const char *const names[] = {"class",
+                                            "storage_class",
+                                            "ephemeral",
+                                            "size",
+                                            "delete",
+                                            "marker",
+                                            "disk",
+                                            "restored",
+                                            "handed_over",
+                                            "safe_defaults",
+                                            "defaults_generation"};
 
         for (size_t i = 0; i < MR_ELEMENTS(names); i++)
                 if (mr_tree_get(from, names[i]))

@@ -38,6 +38,8 @@ typedef struct MrNotes {
         const char *kept_access; /* a deletion says this instead of a loss of rights; may be NULL */
         const char *doubt;       /* why its deletion needs an approval, as a clause; may be NULL */
         bool needs_secret_first; /* it takes over entities, and must not if its Secret is refused */
+        /* A Secret that it will make, but not yet. Another one of that name is no input. */
+        const char *withheld_secret;
         MrStrings unwritten;   /* subjects that its cluster must not change before it is written */
         const MrTree *revoked; /* see MR_REVOKED in tenant-leaving.h; may be NULL */
 

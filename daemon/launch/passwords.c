@@ -1,5 +1,5 @@
-/* A pod may start with a description that still has the options of its FROZEN_OPTIONS_FILE. They
- * must not reach the command line. */
+/* Gives java the node's FROZEN_OPTIONS_FILE. A pod may start with a description that still has
+ * those options, and they must not reach the command line. */
 
 #include <string.h>
 
@@ -25,6 +25,20 @@ static bool has_option(const char *text, const char *option) {
         return false;
 }
 
+/* millrace-hostd checks the other options of a node, so the file must not smuggle any in. */
+static bool has_only_properties(const char *text, size_t size) {
+        const char *at = text;
+
+        while (strncmp(at, "\"-D", 3) == 0) {
+                for (at++; *at && !strchr("\"\r\n", *at); at++)
+                        at += *at == '\\' && (at[1] == '\\' || at[1] == '"');
+                if (strncmp(at, "\"\n", 2) != 0)
+                        return false;
+                at += 2;
+        }
+        return at == text + size;
+}
+
 void options_hide_passwords(const char *node_directory, Launch *launch) {
         char *argument = text_format("@%s/" FROZEN_OPTIONS_FILE, node_directory);
         _cleanup_(text_free) char *text = NULL;
@@ -32,7 +46,8 @@ void options_hide_passwords(const char *node_directory, Launch *launch) {
         size_t size;
 
         words_add(&launch->made, argument);
-        if (!launch_is_in_image(launch) || !file_read(argument + 1, &text, &size))
+        if (!file_read(argument + 1, &text, &size) ||
+            (!launch_is_in_image(launch) && !has_only_properties(text, size)))
                 return;
         for (size_t i = 0; i < launch->options.n; i++)
                 if (!has_option(text, launch->options.items[i]) &&

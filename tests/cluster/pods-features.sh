@@ -80,7 +80,7 @@ check "the broker serves the metrics of the spec's rule" wait_for 30 "the metric
 check "the daemon serves the cluster's metrics" wait_for 30 "the metric" eval 'metrics | grep "^millrace_resource_nodes_ready{.*my-cluster.*} 1$"'
 check "the pod has the health checks of the spec" eval 'pod_has "containers[0].livenessProbe.periodSeconds" 7 && pod_has "containers[0].readinessProbe.periodSeconds" 3'
 must "the user gets its certificate" eval 'kubectl wait kafkauser/my-user --for=condition=Ready --timeout=240s && save my-user user.crt && save my-user user.key'
-check "an outside client writes and reads through a node port" wait_for 180 "the certificate" passes_outside
+check "an outside client writes and reads through a node port" passes_outside
 check "that listener refuses a client without a certificate" refuses "SSL alert" from_outside kcat -L -m 5
 
 before=$(processes)

@@ -85,6 +85,8 @@ check "a user and its Secret are made by hand" eval 'configs --alter --user bill
         configs --alter --user billing --add-config "SCRAM-SHA-512=[iterations=5000,password=by-hand]" &&
         kubectl create secret generic kafka-billing --from-literal=password=by-hand'
 write KafkaUser billing "authentication: {type: scram-sha-512}, quotas: {}, $(may All)" >/dev/null
+check "a hand-made Secret does not stand in for the approval" unready kafkauser/billing "exists in Kafka"
+annotate kafkauser billing millrace.io/confirm-first-sync=true >/dev/null
 check "a KafkaUser is refused when a hand-made Secret has its name" unready kafkauser/billing "does not belong to this resource"
 check "a KafkaUser's quota is removed although its Secret is refused" wait_for 90 "the quota to go" has_no_quota
 check "a refused user keeps its password in Kafka" eval 'configs --describe --user billing | contains iterations=5000'

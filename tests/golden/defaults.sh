@@ -84,7 +84,7 @@ shows "on hosts, the plan says whom JMX admits" 'jmx[^;]*10.1.0.0/16' < <(cluste
 property='jvmOptions: {javaSystemProperties: [{name: db.password, value: CANARY}]}'
 shows "a password among the options is in no ConfigMap" launch db.password < <(connect "config: {db.password: CANARY}" | objects ConfigMap)
 shows "a password for Java is in no ConfigMap" 'option @\S*/java.options' db.password < <(connect "$property" | objects ConfigMap)
-shows "on hosts, Java gets it from a file" '@/\S*/java.options' ' - .?-Ddb.password' < <(connect "$property" | platform=rhel-baremetal manifests)
+shows "on hosts, Java gets it from a file" 'File \S*/java.options' ' - .?-Ddb.password' < <(connect "$property" | platform=rhel-baremetal manifests)
 
 super_user() { cluster "authorization: {type: simple, superUsers: ['$1']}" | objects ConfigMap; }
 for name in 'CORP\admin' 'CORP\\admin'; do

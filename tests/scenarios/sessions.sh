@@ -54,7 +54,7 @@ counts old
 counts new "$newest/lib"
 for name in old new; do
         check "the $name librdkafka writes through ten logins" wait_for 120 "its writes" has_counted $name 1000
-        check "no write of the $name librdkafka has failed" lacks ^failed -- cat "$scratch/$name.log"
+        check "no write of the $name librdkafka has failed" prints_nothing matching ^failed "$scratch/$name.log"
 done
 check "the two clients have different libraries" eval 'grep -q "$newest/lib/librdkafka" "/proc/$(<"$scratch/new.pid")/maps" &&
         lacks "$newest" -- cat "/proc/$(<"$scratch/old.pid")/maps"'

@@ -88,6 +88,12 @@ check_workers() {
         check "the worker gets the advice to read only committed messages" gets kafkaconnect/c 'any(.status.conditions[]; .message // "" | test("read_committed"))'
         check "the worker's JMX port still admits other machines" jmx_is_open
         on_hosts || check "the bridge gets no NetworkPolicy" is_absent kubectl get networkpolicy b-bridge
+        if on_hosts; then
+                local old=$(processes | grep ^c-connect)
+                must "the worker restarts" eval 'millctl restart c-connect-0 && wait_for 120 "the restart" has_restarted "$old" && workers_are_ready'
+                check "its password has left the command line" lacks words -- h1 cat "/proc/$(property connect@c-connect-0 MainPID)/cmdline"
+                check "Java reads the file with the password" says java.options h1 cat "/proc/$(property connect@c-connect-0 MainPID)/cmdline"
+        fi
         must "the worker and the bridge are deleted" res delete kafkaconnect/c kafkabridge/b
 }
 jmx_is_open() {

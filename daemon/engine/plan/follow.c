@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "internal/certificates.h"
+#include "internal/tenant-notes.h"
 #include "private.h"
 #include "reconcile/transfer/take-over/take-over.h"
 
@@ -10,7 +11,8 @@ static bool is_made_here(const Desire *desire, const char *ns, const char *name)
         const MrManifest *map =
                 desire ? mr_manifests_find(desire->wanted, "ConfigMap", ns, name) : NULL;
 
-        return (desire && mr_manifests_find(desire->wanted, "Secret", ns, name)) ||
+        return (desire && (mr_manifests_find(desire->wanted, "Secret", ns, name) ||
+                           mr_streq(mr_parts_notes(desire->parts)->withheld_secret, name))) ||
                (map && map->carrier == MR_CARRIER_PLATFORM);
 }
 

@@ -18,7 +18,8 @@ typedef struct Span {
 /* The object that is being read. */
 typedef struct Salvage {
         MrBuf path;
-        MrError fault;   /* the last one, because managedFields come first and repeat the spec */
+        MrError fault;   /* the last one */
+        size_t n_faults; /* also those that do not count */
         bool *is_broken; /* the answer is not JSON */
 } Salvage;
 
@@ -61,7 +62,11 @@ static MrTree *read_whole(Span span, unsigned level, MrError *err) {
         return tree;
 }
 
+/* A user cannot correct the parts that the server and the daemon write. */
 static void note_fault(Salvage *salvage, const char *message) {
+        salvage->n_faults++;
+        if (mr_matches(mr_buf_text(&salvage->path), "(status|metadata[.]managedFields)([.[].*)?"))
+                return;
         mr_error_done(&salvage->fault);
         (void) mr_fail(&salvage->fault, MR_INVALID, salvage->path.size ? salvage->path.data : NULL,
                        "%s", message);
@@ -126,10 +131,12 @@ static MrTree *read_value(Salvage *salvage, Span span, unsigned level) {
 
         if (tree)
                 return tree;
-        note_fault(salvage, err.message);
-        return span.depth > 0 && strchr("[{", *span.begin) && level < SPLIT_DEPTH_MAX
-                       ? read_members(salvage, span, level)
-                       : NULL;
+        const size_t n_faults = salvage->n_faults;
+        if (span.depth > 0 && strchr("[{", *span.begin) && level < SPLIT_DEPTH_MAX)
+                tree = read_members(salvage, span, level);
+        if (salvage->n_faults == n_faults)
+                note_fault(salvage, err.message);
+        return tree;
 }
 
 static MrTree *read_object(Span span, bool *is_broken) {

@@ -87,6 +87,14 @@ static const MrPair *label_of_peers(const Lowering *lowering, const MrWorkload *
 
 /* The scheduler adds up the constraints, and a pod on the same machine weighs more than one in the
  * same zone. So the constraint for machines must not count another role either. */
+static void count_only(const MrPair *label, MrTree *constraints) {
+        for (size_t i = 0; label && i < mr_tree_size(constraints); i++) {
+                MrTree *selector = mr_tree_get(mr_tree_at(constraints, i), "labelSelector");
+                mr_tree_set_string(mr_tree_need_map(selector, "matchLabels"), label->key,
+                                   label->value);
+        }
+}
+
 void spread_role(Lowering *lowering, const MrWorkload *workload, MrTree *spec) {
         const MrGuard *guard = guard_of(lowering, workload);
         const char *key = rack_key_of(lowering);
@@ -99,12 +107,7 @@ void spread_role(Lowering *lowering, const MrWorkload *workload, MrTree *spec) {
                           mr_tree_get(lower_seen_set(lowering, workload->node), "spread")))
                 return;
         spread_over(guard, key, constraints);
-        const MrPair *label = label_of_peers(lowering, workload);
-        for (size_t i = 0; label && i < mr_tree_size(constraints); i++) {
-                MrTree *selector = mr_tree_get(mr_tree_at(constraints, i), "labelSelector");
-                mr_tree_set_string(mr_tree_need_map(selector, "matchLabels"), label->key,
-                                   label->value);
-        }
+        count_only(label_of_peers(lowering, workload), constraints);
 }
 
 /* --- zones without a rack */
@@ -126,7 +129,8 @@ static void avoid_peers(const MrGuard *guard, const MrPair *label, const char *k
 }
 
 /* Unlike a constraint, an anti-affinity tolerates machines without the label. The machine weighs
- * more than the zone, or a zone with one machine would get several pods on it. */
+ * more than the zone, or a zone with one machine would get several pods on it. A machine with
+ * another role weighs least. */
 void spread_zones(Lowering *lowering, const MrWorkload *workload, MrTree *spec) {
         if (mr_parts_defaults(lowering->parts) < MR_DEFAULTS_0_10 ||
             !(workload->votes || workload->duties.n > 0) ||
@@ -142,6 +146,9 @@ void spread_zones(Lowering *lowering, const MrWorkload *workload, MrTree *spec) 
                 "preferredDuringSchedulingIgnoredDuringExecution");
         avoid_peers(guard, label, MR_HOSTNAME_LABEL, 100, terms);
         avoid_peers(guard, label, MR_ZONE_LABEL, 50, terms);
+        count_only(label, mr_tree_get(spec, CONSTRAINTS));
+        if (label)
+                avoid_peers(guard, NULL, MR_HOSTNAME_LABEL, 5, terms);
 }
 
 /* --- the warning */

@@ -360,32 +360,26 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
                               });
 }
 
-/* Every account of the host can read a command line. */
+/* Every account of the host can read a command line. The launcher takes only system properties from
+ * the file, and that of millrace 0.9 does not know it. */
 static int hide_passwords(Lowering *lowering, const MrWorkload *workload, MrStrings *ret,
                           MrError *err) {
         MrFile file = {.node = workload->node,
                        .name = FROZEN_OPTIONS_FILE,
                        .is_private = true,
                        .effect = MR_EFFECT_NONE};
-        const char *path;
 
         *ret = workload->jvm_options;
-        if (!mr_workload_has_password(workload))
+        if (!mr_workload_has_password(workload) ||
+            mr_starts_with(lower_host(lowering, workload->node)->package ?: "", "0.9."))
                 return 0;
         *ret = (MrStrings){};
         MR_EACH (option, workload->jvm_options)
-                if (mr_text_has_password(*option))
+                if (mr_starts_with(*option, "-D") && mr_text_has_password(*option))
                         file.content = mr_options_file_add(lowering->arena, file.content, *option);
                 else
                         mr_strings_add(lowering->arena, ret, *option);
-        if (!file.content)
-                return 0;
-        int r = lower_text(lowering, workload->node, "@{file:" FROZEN_OPTIONS_FILE "}", &path, NULL,
-                           NULL, err);
-        if (r < 0)
-                return r;
-        mr_strings_add(lowering->arena, ret, mr_arena_strf(lowering->arena, "@%s", path));
-        return lower_file(lowering, &file, err);
+        return file.content ? lower_file(lowering, &file, err) : 0;
 }
 
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {

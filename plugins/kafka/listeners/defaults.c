@@ -7,7 +7,7 @@
 #include "environment.h"
 #include "plugins/common/safe-defaults.h"
 
-/* Beyond one for each broker, the certificate keeps this many addresses of former machines. */
+/* Beyond two for each broker, the certificate keeps this many addresses of former machines. */
 #define FORMER_MACHINES_MAX 32U
 
 static bool has_defaults(const KafkaCluster *cluster) {
@@ -57,24 +57,31 @@ static void add_machine(const char *host, MrTree *set) {
                 mr_tree_set(set, host, NULL);
 }
 
-/* Those that the status gives to clients. A machine stays while its broker is down, or each restart
- * would need two new certificates. */
-static MrTree *machines_of(const KafkaCluster *cluster) {
-        const MrTree *status = mr_resource_status(cluster->resource),
-                     *former = mr_tree_get(status, MACHINES_KEY);
-        MrTree *set = mr_parts_own(cluster->parts, mr_tree_new_map());
+/* A broker learns its machine's address before Kafka starts. */
+static void add_machine_of(const MrNodeFact *broker, MrTree *set) {
+        add_machine(broker->machine, set);
+        MR_TREE_EACH (value, broker->learned)
+                if (mr_matches(mr_tree_key(broker->learned, value_at),
+                               ".*_(ADDRESS|HOSTNAME|IP|DNS)"))
+                        add_machine(mr_tree_string(value), set);
+}
 
-        LISTENER_EACH (listener, cluster->spec->kafka) {
-                if (!listener_names_machines(cluster, listener))
-                        continue;
-                const MrTree *published =
-                        mr_tree_element(mr_tree_get(status, "listeners"), "name", listener->name);
-                MR_TREE_EACH_IN (address, published, "addresses")
-                        add_machine(mr_tree_get_string(address, "host"), set);
-                MR_TREE_EACH (host, former)
-                        if (mr_tree_size(former) <= kafka_brokers(cluster) + FORMER_MACHINES_MAX)
-                                add_machine(mr_tree_string(host), set);
+/* A machine stays while its broker is down, or each restart would need two new certificates. */
+static MrTree *machines_of(const KafkaCluster *cluster) {
+        const MrTree *former = mr_tree_get(mr_resource_status(cluster->resource), MACHINES_KEY);
+        MrTree *set = mr_parts_own(cluster->parts, mr_tree_new_map());
+        bool is_needed = false;
+
+        LISTENER_EACH (listener, cluster->spec->kafka)
+                is_needed |= listener_names_machines(cluster, listener);
+        for (size_t i = 0; is_needed && i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (fact && cluster->nodes[i].is_broker)
+                        add_machine_of(fact, set);
         }
+        if (is_needed && mr_tree_size(former) <= 2 * kafka_brokers(cluster) + FORMER_MACHINES_MAX)
+                MR_TREE_EACH (host, former)
+                        add_machine(mr_tree_string(host), set);
         return set;
 }
 

@@ -6,6 +6,7 @@
 #include "internal/assumed.h"
 #include "internal/certificates.h"
 #include "internal/tenant-leaving.h"
+#include "internal/tenant-notes.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/cluster/relocation.h"
@@ -31,7 +32,8 @@ static bool is_taken(const char *rest, const char *cluster, const MrFacts *facts
         if (mr_matches(
                     rest,
                     "cluster-ca|cluster-ca-cert|clients-ca|clients-ca-cert|cluster-operator-certs|"
-                    "clients-ca" MR_REVOKED_SUFFIX "|trustbundle|kafka-jmx|zookeeper-jmx"))
+                    "clients-ca" MR_REVOKED_SUFFIX
+                    "|trustbundle|kafka-jmx|kafka-machines|zookeeper-jmx"))
                 return true;
         size_t n = mr_facts_members(facts, POOL_KIND, cluster, &pools);
         for (size_t i = 0; i < n; i++)
@@ -315,10 +317,13 @@ static void desire_password(User *user) {
         user_warn_of_copied_key(user);
         user->generates = !lacks && !user->password;
         user->is_unconfirmed = user_awaits_first_sync(user);
-        if (user->is_unconfirmed && !user->password)
+        if (user->is_unconfirmed && !user->password) {
                 user->generates = false;
+                mr_parts_notes(user->out->parts)->withheld_secret = user->secret;
+                return;
+        }
         /* A Secret that the administrator wrote serves as it is. */
-        else if (!lacks && !(is_written(user) && (user->password || user->resource->is_deleted)))
+        if (!lacks && !(is_written(user) && (user->password || user->resource->is_deleted)))
                 add_password(user, user->password);
         else if (user->names_ca_key || user->copied_key)
                 overwrite_key(user);

@@ -10,6 +10,7 @@ unit_tests += [
   'launch/jks',
   'launch/liveness',
   'launch/notify',
+  'launch/passwords',
   'launch/ports',
   'launch/reserve',
   'launch/retry',

@@ -112,10 +112,20 @@ static void a_refused_value_marks_only_its_object(void **state _unused_) {
         }
 }
 
+static void a_refused_value_in_the_status_is_only_left_out(void **state _unused_) {
+        static const char text[] = "{\"metadata\":{},\"status\":{\"a\":1e999,\"b\":2}}";
+        _cleanup_(mr_tree_freep) MrTree *object = NULL;
+
+        assert_int_equal(answer_read(text, strlen(text), &object, NULL), 0);
+        assert_int_equal(mr_tree_size(mr_tree_get(object, "metadata")), 0);
+        assert_int_equal(mr_tree_size(mr_tree_get(object, "status")), 1);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(pieces_make_lines),
                 cmocka_unit_test(a_refused_value_marks_only_its_object),
+                cmocka_unit_test(a_refused_value_in_the_status_is_only_left_out),
                 cmocka_unit_test(no_json_is_an_error),
                 cmocka_unit_test(who_has_heard_enough_hears_no_more),
                 cmocka_unit_test(a_line_without_end_is_an_error),

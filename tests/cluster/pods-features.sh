@@ -55,7 +55,7 @@ scrape() { curl -sf "http://$(jsonpath "$pod" '{.status.podIP}'):9404/metrics"; 
 # As a client that is no part of Kubernetes. It verifies the address of the machine.
 from_outside() { # CMD...
         local bootstrap=10.200.0.11:$(jsonpath service/my-cluster-kafka-outside-bootstrap '{.spec.ports[0].nodePort}')
-        "$@" "${trusting[@]}" -X ssl.endpoint.identification.algorithm=https
+        "$@" "${trusting[@]}" -X "ssl.endpoint.identification.algorithm=${verified:-https}"
 }
 passes_outside() { from_outside round_trip -X "ssl.certificate.location=$scratch/user.crt" -X "ssl.key.location=$scratch/user.key"; }
 request_cpu() { merge knp/dual-role "{\"spec\": {\"resources\": {\"requests\": {\"cpu\": \"$1\"}}}}"; }
@@ -128,5 +128,6 @@ id=$(status clusterId)
 must "the resources, the claim and the daemon's memory are lost" lose_all
 must "the manual's commands bring the cluster back on its volume" settle follow_manual deleted-cluster volumes
 check "the cluster has its former id" status_is clusterId "$id"
-check "the cluster has all its messages, and takes a client with its former files" passes_outside
+check "it says that its node ports have lost their addresses" warns "lack the addresses of the machines"
+verified=none check "the cluster has all its messages, and takes a client with its former files" passes_outside
 check "the daemon has never crashed" daemon_never_crashed

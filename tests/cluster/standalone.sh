@@ -78,7 +78,6 @@ kubectl patch kafkatopic/left --subresource=status --type=merge -p '{"status": {
 kubectl label kafkatopic/left --overwrite strimzi.io/cluster=my-cluster >/dev/null
 check "a topic of a deleted managed cluster stays out" unready kafkatopic/left "there is no Kafka my-cluster"
 
-# The spec removes the quota. That shows when a retry has reached Kafka.
 has_no_quota() { lacks producer_byte_rate -- configs --describe --user billing; }
 billing_acls() { tool org.apache.kafka.tools.AclCommand --bootstrap-server "$plain" --list --principal User:billing; }
 check "a user and its Secret are made by hand" eval 'configs --alter --user billing --add-config producer_byte_rate=1000000 &&
@@ -88,12 +87,13 @@ write KafkaUser billing "authentication: {type: scram-sha-512}, quotas: {}, $(ma
 check "a hand-made Secret does not stand in for the approval" unready kafkauser/billing "exists in Kafka"
 annotate kafkauser billing millrace.io/confirm-first-sync=true >/dev/null
 check "a KafkaUser is refused when a hand-made Secret has its name" unready kafkauser/billing "does not belong to this resource"
-check "a KafkaUser's quota is removed although its Secret is refused" wait_for 90 "the quota to go" has_no_quota
+check "a refused user keeps its quota" eval 'another_pass && configs --describe --user billing | contains producer_byte_rate'
 check "a refused user keeps its password in Kafka" eval 'configs --describe --user billing | contains iterations=5000'
 check "a refused user gets no ACLs" lacks ALLOW -- billing_acls
 kubectl annotate secret kafka-billing millrace.io/resource=KafkaUser/default/billing >/dev/null
 check "the user gets its ACLs when the Secret is handed over" eval 'kubectl wait --for=condition=Ready kafkauser/billing --timeout=180s &&
         billing_acls | contains ALLOW'
+check "its spec then removes the quota" wait_for 60 "the quota to go" has_no_quota
 
 # --- a topic or user has its finalizer before Kafka has it
 

@@ -52,6 +52,7 @@ must "the node runs on the spare" wait_for 180 "the node" eval 'same "$node" "$(
 must "the cluster is healthy again" ctl wait kafka/my-cluster --timeout 600s
 note "from the power cut to a healthy cluster: $(since "$from") s"
 check "an event names the spare and the dead host" tells "Warning ReplacingHost *the spare h4 replaces the dead host h3"
+check "host patch skips the replaced host" outputs "h3: skipped, because it was replaced" ctl host patch --run true --dry-run
 check "the spare is an ordinary host now" host_is h4 Online
 check "the cluster survives the loss of a host again" survives_a_host
 calm "the cluster settles after the replacement"

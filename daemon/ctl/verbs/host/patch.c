@@ -14,6 +14,7 @@
 #include "ctl/fresh.h"
 #include "ctl/verbs/host/hosts.h"
 #include "model/conditions.h"
+#include "model/host-states.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -108,6 +109,10 @@ static int record_begin(Ctl *ctl, char **words, size_t n, MrTree **ret, MrError 
         for (size_t i = 0; r >= 0 && i < (n ?: mr_tree_size(hosts)); i++) {
                 const char *name = n > 0 ? words[i] : mr_tree_key(hosts, i);
                 r = hosts_find(hosts, name, &host, err);
+                if (r >= 0 && mr_streq(host_state(host), HOST_REPLACED)) {
+                        fprintf(ctl->errors, "%s: skipped, because it was replaced\n", name);
+                        continue;
+                }
                 if (r >= 0)
                         r = mode_check(host, NULL, err);
                 if (r >= 0 && host_is_local(host))

@@ -3,7 +3,9 @@
 /* What the engine does for the remedies of plugins/kafka/remedies/remedies.h. It tells pure code
  * which records would survive a crash, and keeps a tree from one pass to the next. */
 
+#include "java-properties.h"
 #include "part.h"
+#include "resource.h"
 #include "stored.h"
 
 /* A field of the status: {NAME: {tries, message, request, ending}}. */
@@ -11,6 +13,15 @@
 /* Stored facts. The first is that field as it was last saved to disk and in the platform. */
 #define MR_SAVED_REMEDIES_FACT "saved-remedies"
 #define MR_WATCH_FACT "watch"
+
+#define MR_REMEDIES_OFF_ANNOTATION "millrace.io/disabled-remedies"
+
+static inline bool mr_remedy_is_off(const MrResource *resource, const char *name) {
+        _cleanup_(mr_tree_freep) MrTree *off = mr_properties_split(
+                mr_pairs_get(&resource->annotations, MR_REMEDIES_OFF_ANNOTATION), ',');
+
+        return mr_tree_has_string(off, name);
+}
 
 /* The request that a remedy may act on, or NULL. A remedy that is ending has none. */
 static inline const MrTree *mr_remedy_request(const MrFacts *facts, const char *name) {

@@ -48,6 +48,9 @@ typedef struct MrNotes {
         bool follows;         /* a changed note queues the cluster */
         bool needs_all;       /* no step runs while MR_NOTES_LAG_FACT is set */
         const char *progress; /* what its change waits for, although no step may be left */
+        /* Both map a node to a reason, and pass the gates of a user's request. The first keeps the
+         * node down while it is noted. The second asks once to replace its claims. */
+        MrPairs stops, discards;
         const char *watched_kind;
         const MrTree *watched; /* a set of names */
         const MrTree *remote;  /* see remote.h */

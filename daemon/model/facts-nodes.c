@@ -74,6 +74,7 @@ const MrFactField mr_node_fields[] = {
         MR_FACT(MR_PASSED_CHECK_KEY, MrObservedNode, passed_check),
         MR_FACT(MR_UNPROBED_KEY, MrObservedNode, is_unprobed),
         MR_FACT(MR_UNPLACED_KEY, MrObservedNode, is_unplaced),
+        MR_FACT(MR_STRANDED_KEY, MrObservedNode, stranded),
         MR_FACT(MR_REPLACEMENT_KEY, MrObservedNode, replacement),
         MR_FACT(MR_CANNOT_START_KEY, MrObservedNode, cannot_start),
         MR_FACT(MR_WRONG_PERMISSIONS_KEY, MrObservedNode, wrong_permissions),

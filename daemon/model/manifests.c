@@ -231,6 +231,14 @@ MrNodeWanted *mr_manifests_add_node(MrManifests *manifests, MrNodeWanted node) {
         return &manifests->nodes[at];
 }
 
+void manifests_add_stops(MrManifests *manifests, const MrPairs *stops) {
+        for (MrNodeWanted *node = manifests->nodes;
+             stops->n > 0 && node && node < manifests->nodes + manifests->n_nodes; node++)
+                node->rests = node->rests
+                                      ?: mr_arena_strdup(manifests->arena,
+                                                         mr_pairs_get(stops, node->node));
+}
+
 void manifests_set_lack(MrManifests *manifests, size_t i, const char *why) {
         MrNodeWanted *node = &manifests->nodes[i];
 

@@ -16,3 +16,5 @@ void manifests_set_lack(MrManifests *manifests, size_t i, const char *why);
 /* The same node was lowered without that input. */
 void manifests_forget_fingerprint(MrManifests *manifests, size_t i);
 const char *manifests_lack(const MrManifests *manifests, const char *node); /* NULL: it has all */
+/* See `stops` in MrNotes. */
+void manifests_add_stops(MrManifests *manifests, const MrPairs *stops);

@@ -8,6 +8,7 @@ core_sources += files(
   'look.c',
   'nodes.c',
   'ping.c',
+  'response-times.c',
   'reach.c',
   'table.c',
   'znodes.c',

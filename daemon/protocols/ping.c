@@ -5,10 +5,12 @@
 #include "kafka/client/job.h"
 #include "kafka/trees.h"
 #include "kafka/view/view.h"
+#include "response-times.h"
 
 #define SEC UINT64_C(1000000)
-/* ZooKeeper needs 20 s to drop a broker, and the verdict must follow within 30. */
-#define INTERVAL_USEC (5 * SEC)
+/* ZooKeeper needs 20 s to drop a broker, and the verdict must follow within 30. The odd length
+ * keeps the rounds out of step with a fault that repeats. */
+#define INTERVAL_USEC (4618 * SEC / 1000)
 #define BROKER_TIMEOUT_USEC (3 * SEC)
 #define QUORUM_TIMEOUT_USEC (5 * SEC)
 /* Longer than a broker's default session, with KRaft and with ZooKeeper. */
@@ -20,8 +22,9 @@ struct Ping {
         void (*changed)(void *userdata);
         void *userdata;
         MrTree *result, *next;
-        MrTree *silent_since; /* {ID: usec} */
-        int32_t witness;      /* a broker that has answered in this round */
+        MrTree *silent_since;  /* {ID: usec} */
+        MrTree *round, *times; /* see response-times.h */
+        int32_t witness;       /* a broker that has answered in this round */
         uint64_t began_usec;
 };
 
@@ -32,6 +35,10 @@ static void on_brokers(KafkaJob *job, const KafkaAnswer *answer) {
         if (answer->target >= 0)
                 mr_tree_set_bool(mr_tree_get(ping->next, "answers"), NUMBER_KEY(answer->target),
                                  !answer->err);
+        /* A refused connection says nothing about the speed. */
+        const int64_t msec = (int64_t) (now_usec() - ping->began_usec) / 1000;
+        if (answer->target >= 0 && (!answer->err || msec > SLOW_MSEC))
+                mr_tree_set_int(ping->round, NUMBER_KEY(answer->target), msec);
         if (answer->err)
                 return;
         const MrTree *by_others = mr_tree_get(ping->next, "listed");
@@ -87,6 +94,7 @@ static void end_round(Ping *ping) {
         kafka_job_done(&ping->job);
         ping->job.client = kafka_client_free(ping->job.client);
         ping->next = mr_tree_free(ping->next);
+        ping->round = mr_tree_free(ping->round);
 }
 
 /* A broker that was not asked yet is taken to answer, or each new one would count twice. */
@@ -118,6 +126,23 @@ static void add_out_of_reach(Ping *ping) {
         }
 }
 
+/* Requests that wait for the controllers hold up the others on their connection. A broker that
+ * never answers may only be out of the daemon's reach. */
+static void add_slow(Ping *ping) {
+        const MrTree *listed = mr_tree_get(ping->result, "listed");
+
+        for (size_t i = mr_tree_size(ping->times); i-- > 0;)
+                if (!mr_tree_get(listed, mr_tree_key(ping->times, i)) ||
+                    mr_tree_get(mr_tree_get(ping->result, "out_of_reach"),
+                                mr_tree_key(ping->times, i)))
+                        mr_tree_remove_at(ping->times, i);
+        if (!mr_tree_get(ping->result, "quorum_fails"))
+                response_times_add(ping->times, ping->round);
+        MrTree *slow = response_times_slow(ping->times);
+        if (slow)
+                mr_tree_set(ping->result, "slow", slow);
+}
+
 static void conclude(KafkaJob *job) {
         Ping *ping = job->owner;
         _cleanup_(mr_tree_freep) MrTree *before = ping->result;
@@ -127,6 +152,7 @@ static void conclude(KafkaJob *job) {
                 tree_carry(ping->result, "listed", before, "listed");
         settle_answers(ping->result);
         add_out_of_reach(ping);
+        add_slow(ping);
         if (before && !mr_tree_equal(before, ping->result))
                 ping->changed(ping->userdata);
 }
@@ -155,9 +181,12 @@ void ping_wake(Ping *ping) {
         ping->job = (KafkaJob){clients_find(ping->means->clients, "kafka", NULL), ping, next_round};
         if (!ping->job.client) {
                 ping->result = tree_free_later(ping->means->event, ping->result);
+                ping->times = mr_tree_free(ping->times);
                 return;
         }
         ping->began_usec = now_usec();
+        ping->times = ping->times ?: mr_tree_new_map();
+        ping->round = mr_tree_new_map();
         ping->next = mr_tree_new_map();
         mr_tree_need_map(ping->next, "answers");
         kafka_job_start(&ping->job, stages);
@@ -165,6 +194,21 @@ void ping_wake(Ping *ping) {
 
 MrTree *ping_result(const Ping *ping) {
         return ping->result;
+}
+
+MrTree *ping_response_times(const Ping *ping) {
+        return response_times_medians(ping->times);
+}
+
+void ping_add_response_times(const Ping *ping, MrTree *report) {
+        _cleanup_(mr_tree_freep) MrTree *times = ping_response_times(ping);
+        MrTree *brokers = mr_tree_get(report, "brokers");
+
+        for (size_t i = 0; i < mr_tree_size(brokers); i++) {
+                MrTree *broker = mr_tree_at(brokers, i);
+                tree_carry(broker, "responseMilliseconds", times,
+                           NUMBER_KEY(mr_tree_get_int(broker, "id", -1)));
+        }
 }
 
 Ping *ping_new(const LookMeans *means, void (*changed)(void *userdata), void *userdata) {
@@ -180,6 +224,7 @@ Ping *ping_free(Ping *ping) {
         end_round(ping);
         mr_tree_free(ping->result);
         mr_tree_free(ping->silent_since);
+        mr_tree_free(ping->times);
         free(ping);
         return NULL;
 }

@@ -7,6 +7,7 @@
  *      listed: {ID: null}        by all brokers that answered, or else as before
  *      answers: {ID: BOOL}       for each listed broker
  *      out_of_reach: {ID: null}  silent for longer than a session, and still listed
+ *      slow: {ID: null}          see response-times.h
  *      quorum_fails: true        a broker answers, but gets no answer from the controllers */
 
 #include "look.h"
@@ -21,3 +22,7 @@ Ping *ping_free(Ping *ping); /* takes and returns NULL */
 /* It runs for as long as the cluster has a client of Kafka. Call this when one may be new. */
 void ping_wake(Ping *ping);
 MrTree *ping_result(const Ping *ping); /* borrowed; NULL: there is none */
+/* {ID: milliseconds}, in which each broker has usually answered. The caller frees it. */
+MrTree *ping_response_times(const Ping *ping);
+/* Adds them to the brokers of exporter_traffic(). */
+void ping_add_response_times(const Ping *ping, MrTree *report);

@@ -10,6 +10,7 @@
 #include "inputs.h"
 #include "internal/observed.h"
 #include "internal/peers.h"
+#include "internal/tenant-notes.h"
 #include "model/facts-unready.h"
 #include "model/logins.h"
 #include "model/manifests.h"
@@ -256,6 +257,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         }
         for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
                 mr_manifests_add_address(desire->wanted, *mr_parts_address_at(desire->parts, i));
+        manifests_add_stops(desire->wanted, &mr_parts_notes(desire->parts)->stops);
         warn_of_kills(facts, desire);
         if (mr_manifests_admitted(desire->wanted)->n > 0 && document->resource.kind->status &&
             mr_field_find(document->resource.kind->status, "admits"))

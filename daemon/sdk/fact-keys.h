@@ -45,6 +45,9 @@
 #define MR_UNPROBED_KEY "unprobed"
 /* A flag: it has failed only for the lack of a machine, which may yet be added. */
 #define MR_UNPLACED_KEY "unplaced"
+/* If it is unplaced because its volumes are tied to a machine that seems lost: the name of that
+ * machine if the platform knows that it no longer exists, and otherwise "". */
+#define MR_STRANDED_KEY "stranded"
 /* A text, if it has no machine that reports: what to do if its volumes were lost with one. */
 #define MR_REPLACEMENT_KEY "replacement"
 

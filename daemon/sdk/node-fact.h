@@ -41,7 +41,7 @@ typedef struct MrObservedNode {
         const char *unready;
         bool fails_check, passed_check;
         bool is_unprobed, is_unplaced;
-        const char *replacement;
+        const char *replacement, *stranded;
         const char *cannot_start, *wrong_permissions, *silent_disk;
         bool sets_boot;
 } MrObservedNode;

@@ -15,6 +15,7 @@
 #include "kubernetes/lower/environment.h"
 #include "kubernetes/observe/keep.h"
 #include "kubernetes/observe/observe.h"
+#include "kubernetes/observe/stranded.h"
 #include "kubernetes/resources/records.h"
 #include "timer.h"
 #include "unreadable.h"
@@ -293,6 +294,8 @@ static int make_sources(MrPlatform *platform, MrError *err) {
                 r = timer_add_off(platform->event, &platform->try_pods, 0, successors_on_time,
                                   platform);
         if (r >= 0)
+                r = stranded_start(platform);
+        if (r >= 0)
                 timer_after(platform->try_pods, 10 * SEC);
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot set up the event loop") : 0;
 }
@@ -406,6 +409,7 @@ int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlat
 }
 
 void kubernetes_close(MrPlatform *platform) {
+        stranded_done(platform);
         batches_done(platform);
         annotation_patches_done(platform);
         signings_done(platform);

@@ -16,6 +16,7 @@ typedef struct AnnotationPatch AnnotationPatch;
 typedef struct Olm Olm;
 typedef struct PodWrite PodWrite;
 typedef struct Recorder Recorder;
+typedef struct Stranded Stranded;
 
 struct MrPlatform {
         const Flavor *flavor;
@@ -55,6 +56,7 @@ struct MrPlatform {
         AnnotationPatch *annotation_patches; /* in progress */
         PodWrite *pod_writes;                /* in progress, the newest first */
         Recorder *recorder;                  /* see events/recorder.h */
+        Stranded *stranded;                  /* see observe/stranded.c */
         Olm *olm;                            /* see apply/olm.h; may be NULL */
         struct {
                 List running, waiting, resting;

@@ -50,6 +50,11 @@ const MrAnnotation kafka_annotations[] = {
                 "[wait for the replicas](troubleshooting.md#a-drain-waits)"},
         {"millrace.io/disabled-remedies", .kinds = "Kafka",
          .doc = "turns these [remedies](remedies.md) off: `slow-producers,free-reserve`"},
+        {"millrace.io/stop-slow-broker", .value = "true", .kinds = "Kafka",
+         .doc = "a [slow broker](remedies.md#a-slow-broker) may be stopped without an approval"},
+        {"millrace.io/replace-machine-after", .kinds = "Kafka",
+         .doc = "in pods, the time after which the nodes of a [deleted "
+                "machine](lost-machine.md#2-replace-local-volumes) start empty: `15m`"},
         {"millrace.io/max-volume-size", .kinds = "KafkaNodePool",
          .doc = "its volumes [grow](grow-volumes.md) up to this size: `2Ti`"},
         {"millrace.io/free-reserve", .kinds = "Kafka",

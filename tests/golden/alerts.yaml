@@ -241,6 +241,12 @@
   minutes: 2
   labels: '@,claim="data",topics="logs"'
   summary: 'Producers of Kafka ns/c are slowed: data has 1m 30s left, and these topics grow most: logs'
+- alert: MillraceBrokerSlow
+  series:
+  - millrace_node_slow{@,node_id="2"} 0 1
+  minutes: 1
+  labels: '@,node_id="2"'
+  summary: Broker 2 of Kafka ns/c is slow, and holds up writes with acks=all
 - alert: MillraceStandbyStale
   series:
   - millrace_standby_current{host="h2"} 1 0

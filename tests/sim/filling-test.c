@@ -249,7 +249,7 @@ static void producers_that_never_stop_fill_no_disk_and_get_their_speed_back(void
         assert_true(quota_now("CN=cluster-operator,O=io.strimzi", "millrace") > GIB);
         assert_true(quota_now("other", "") < MIB);
         assert_has(status_at("status.verdict"), "WaitingForYou");
-        assert_true(is_told(world.sim, "ProducersSlowed", "its records may expire"));
+        assert_true(is_told(world.sim, "ProducersSlowed", "transactions and records"));
         assert_ready(world.sim, USER, "shop");
         make_room();
         assert_rates_return();
@@ -275,8 +275,29 @@ static void a_low_but_steady_volume_slows_no_producer(void **state _unused_) {
 static void another_program_that_fills_a_disk_slows_no_producer(void **state _unused_) {
         flood(1000);
         world.other_rate = 10 * MIB;
-        run(180);
+        run(90);
+        flood(MIB);
+        run(60);
         assert_false(is_told(world.sim, "ProducersSlowed", ""));
+}
+
+/* Kafka mutes a client for as long as it was above its quota, in a window of up to 11 seconds. */
+static void the_first_step_mutes_no_client_beyond_its_timeout(void **state _unused_) {
+        world.size = 16 * GIB;
+        world.clients[0].wish = 40 * MIB * BROKERS / 2.0;
+        RUN_UNTIL(200, !has_own_rates());
+        run(2);
+        assert_true((world.clients[0].wish / BROKERS / quota_now("ANONYMOUS", "flood") - 1) * 11 <
+                    30);
+}
+
+static void the_quotas_end_when_the_file_of_another_program_is_gone(void **state _unused_) {
+        for (int i = 0; i < BROKERS; i++)
+                world.other[i] = world.size - 400 * MIB;
+        flood(MIB);
+        RUN_UNTIL(400, !has_own_rates());
+        memset(world.other, 0, sizeof(world.other));
+        RUN_UNTIL(300, has_own_rates());
 }
 
 /* To the other brokers, the target of a move looks the same. */
@@ -499,6 +520,8 @@ int main(void) {
                 FILLING(a_spare_replaces_a_host_while_the_producers_are_slowed),
                 FILLING(a_low_but_steady_volume_slows_no_producer),
                 FILLING(another_program_that_fills_a_disk_slows_no_producer),
+                FILLING(the_first_step_mutes_no_client_beyond_its_timeout),
+                FILLING(the_quotas_end_when_the_file_of_another_program_is_gone),
                 FILLING(a_broker_that_copies_replicas_slows_no_producer),
                 FILLING(a_broker_with_old_metadata_does_not_end_the_record),
                 FILLING(the_quotas_end_when_the_producers_have_stopped),

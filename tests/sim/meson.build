@@ -51,6 +51,7 @@ sim_tests += [
   'listeners',
   'machines',
   'lost-logs',
+  'lost-machine',
   'majority',
   'members',
   'memory',
@@ -98,6 +99,7 @@ sim_tests += [
   'silent',
   'silent-disks',
   'slips',
+  'slow-broker',
   'spares',
   'stalls',
   'standalone',
@@ -137,7 +139,8 @@ sim_core = ['approvals', 'changes', 'crash', 'deletions', 'disks', 'engine', 'ex
   'listeners', 'preview_losses', 'teams', 'topics', 'users']
 # These simulate hours or weeks. The gate runs them.
 sim_long = ['authorities', 'clones', 'cluster_stop', 'commits', 'guards', 'known_slips', 'limits',
-  'memory', 'migration', 'moves', 'records', 'relocation_status', 'rolls', 'slips', 'stops']
+  'memory', 'migration', 'moves', 'records', 'relocation_status', 'rolls', 'slips', 'stops',
+  'lost_machine', 'slow_broker']
 sim_longest = ['acls', 'adoption', 'aside', 'before', 'drains', 'empty', 'ensemble', 'factors',
   'filling', 'fleet', 'full_disks', 'going_on', 'growing_claims', 'ids', 'imbalance', 'inputs',
   'issuers', 'known_commits', 'lag', 'machines', 'majority', 'old_volumes', 'option_effects',

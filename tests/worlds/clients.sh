@@ -49,6 +49,12 @@ load_start() { # TOPIC [-X NAME=VALUE]...
         at_exit '[ -z "$load_job" ] || kill -KILL "$(cat "$scratch/load.pid")"'
         load_goes_on
 }
+# The same through the second listener. Debian's librdkafka fails at SCRAM with Kafka 4, so it needs "# builds: confluent-kafka".
+load_start_as() { # USER TOPIC
+        LD_LIBRARY_PATH=$("$MILLRACE_REPOSITORY/tests/stack/confluent-kafka/build")/lib bootstrap=$(status 'listeners[1].bootstrapServers') \
+                load_start "$2" -X security.protocol=sasl_plaintext -X sasl.mechanism=SCRAM-SHA-512 -X "sasl.username=$1" \
+                -X "sasl.password=$(res get secret "$1" -o json | jq -r .data.password | base64 -d)" && load=("$2")
+}
 acked() { wc -l <"$scratch/acked"; }
 acked_over() { [ "$(acked)" -gt "$1" ] || { tail -n 3 "$scratch/load.log" && false; }; } # NUMBER
 load_goes_on() { wait_for 60 "acknowledgements" acked_over $(($(acked) + 10)); }

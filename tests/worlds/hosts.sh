@@ -45,6 +45,7 @@ host_of() { # NODE
         done | grep .
 }
 signal_node() { on "$(host_of "$2")" kill -s "$1" "$(processes | awk -v node="$2" '$1 == node {print $2}')"; }
+with_pid_of() { on "$(host_of "$1")" env "pid=$(processes | awk -v node="$1" '$1 == node {print $2}')" sh -c "$2"; }
 claims() { on_each ls /var/lib/millrace-data; }
 in_claim() { on "$(host_of "my-cluster-${1#*my-cluster-}")" sh -c "cd /var/lib/millrace-*/$1/data && $2"; }
 node_file() { cat "$(root_of "$(host_of "$1")")/etc/millrace/nodes/$1/$2"; }

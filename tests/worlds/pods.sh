@@ -37,6 +37,10 @@ processes() {
 }
 # Process 1 of a container ignores signals from inside, so they come from its machine.
 signal_node() { node exec 1 ctr -n k8s.io tasks kill -s "SIG$1" "$(processes | awk -v node="$2" '$1 == node {print $2}')"; }
+with_pid_of() {
+        node exec 1 env "pid=$(node exec 1 ctr -n k8s.io tasks ls |
+                awk -v id="$(processes | awk -v node="$1" '$1 == node {print $2}')" '$1 == id {print $2}')" sh -c "$2"
+}
 in_claim() { env -C "/var/tmp/millrace-kube/$MILLRACE_STACK/volumes/$(kubectl get pvc "$1" -o 'jsonpath={.spec.volumeName}' | cut -d- -f2 | grep . || echo none)" sh -c "$2"; }
 node_file() { kubectl get configmap "$1" -o json | jq -er --arg name "$2" '.data[$name]'; }
 
@@ -49,8 +53,3 @@ local_volume() { # CLAIM MACHINE-NUMBER PATH
 
 ready_message() { status 'conditions[] | select(.type == "Ready").message'; }
 ready_says() { wait_for 60 "the condition Ready" says "$1" ready_message; } # TEXT
-# Runs the command that the condition Ready quotes.
-run_advised() { # ITS-FIRST-WORDS
-        local words
-        read -ra words < <(ready_message | grep -o "'$1[^']*" | tr -d "'") && "${words[@]}"
-}

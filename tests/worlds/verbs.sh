@@ -14,6 +14,7 @@
 #   client CMD...              runs a program of this machine where it reaches the nodes by their names
 #   processes                  prints "NODE ID" for each running node. A restart changes the id
 #   signal_node SIGNAL NODE    KILL crashes it, and STOP freezes it
+#   with_pid_of NODE COMMAND   runs a shell command on its machine, with its process id in $pid
 #   claims                     prints the names of the claims
 #   in_claim CLAIM COMMAND     runs a shell command in the claim's directory
 #   node_file NODE FILE        prints a file of the node's configuration

@@ -53,16 +53,21 @@ static const char *as_duration(MrArena *arena, const MrTree *value) {
         return mr_arena_strdup(arena, text);
 }
 
+static const char *as_milliseconds(MrArena *arena, const MrTree *value) {
+        return mr_arena_strf(arena, "%" PRId64 "ms", mr_tree_int(value, 0));
+}
+
 /* clang-format off */
 static const struct {
         const char *name;
-        Column columns[9];
+        Column columns[10];
 } sections[] = {
         {"brokers", {{"BROKER", "id", as_text}, {"LEADERS", "leaders", as_text},
                      {"WRITTEN/S", "bytesPerSecond", as_size},
                      {"MESSAGES/S", "messagesPerSecond", as_rate}, {"DATA", "size", as_size},
                      {"DISK", "capacity", as_size}, {"FREE", "available", as_size},
-                     {"FULL IN", "secondsUntilFull", as_duration}}},
+                     {"FULL IN", "secondsUntilFull", as_duration},
+                     {"RESPONSE", "responseMilliseconds", as_milliseconds}}},
         {"topics", {{"TOPIC", "name", as_text}, {"PARTITIONS", "partitions", as_text},
                     {"WRITTEN/S", "bytesPerSecond", as_size},
                     {"MESSAGES/S", "messagesPerSecond", as_rate}, {"SIZE", "size", as_size}}},

@@ -152,6 +152,17 @@ static void put_filling(Samples *samples, const char *labels, const MrTree *note
         samples_put(samples, FAMILY_SLOWED, labels, mr_tree_get_int(note, "seconds", -1));
 }
 
+static void put_response_times(Samples *samples, const char *labels, const Tracked *tracked) {
+        _cleanup_(mr_tree_freep) MrTree *times = monitor_response_times(tracked);
+
+        MR_TREE_EACH (msec, times) {
+                const char *id = mr_tree_key(times, msec_at),
+                           *own = samples_label(samples, labels, "node_id", id);
+                samples_put(samples, FAMILY_RESPONSE, own, mr_tree_int(msec, -1));
+                samples_put(samples, FAMILY_SLOW, own, monitor_is_slow(tracked, id));
+        }
+}
+
 static void put_cluster(Samples *samples, const char *labels, const Tracked *tracked) {
         const MrTree *nodes = mr_tree_get(tracked->snapshot, "nodes"),
                      *partitions = partitions_of(tracked);
@@ -233,6 +244,7 @@ static void put_resource(const Meter *meter, Samples *samples, const Tracked *tr
                 put_status(samples, labels, status);
         if (tracked->metrics->pass)
                 put_cluster(samples, labels, tracked);
+        put_response_times(samples, labels, tracked);
         put_filling(samples, labels, mr_tree_get(tracked->metrics->pass, "filling"));
         put_issuer(samples, labels, mr_tree_get(tracked->metrics->pass, "issuer"));
         for (size_t i = 0; i < mr_tree_size(authorities); i++)

@@ -64,6 +64,8 @@ typedef enum Family {
         FAMILY_CAPACITY,
         FAMILY_AVAILABLE,
         FAMILY_SLOWED,
+        FAMILY_RESPONSE,
+        FAMILY_SLOW,
         FAMILY_HOST,
         FAMILY_STANDBY,
         FAMILY_BACKUP,

@@ -60,6 +60,10 @@ static const struct {
                               "Free space of the claim's disk. At 0, it is full."},
         [FAMILY_SLOWED] = {"millrace_producers_slowed_seconds_left",
                            "Time until the volume for which producers are slowed is full."},
+        [FAMILY_RESPONSE] =
+                {"millrace_node_response_milliseconds",
+                 "Median time in which the node has answered the daemon in the last minute."},
+        [FAMILY_SLOW] = {"millrace_node_slow", "1 if the node answers much slower than its peers."},
         [FAMILY_HOST] = {"millrace_host_state", "1 for the current state of the host."},
         [FAMILY_STANDBY] = {"millrace_standby_current", "1 if the standby has the current state."},
         [FAMILY_BACKUP] = {"millrace_last_backup_timestamp_seconds",

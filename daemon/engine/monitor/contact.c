@@ -71,8 +71,21 @@ void monitor_export(Monitor *monitor, MrBuf *out) {
         exporters_scrape(all, n, out);
 }
 
+MrTree *monitor_response_times(const Tracked *tracked) {
+        return tracked->probing && tracked->probing->ping
+                       ? ping_response_times(tracked->probing->ping)
+                       : NULL;
+}
+
+bool monitor_is_slow(const Tracked *tracked, const char *id) {
+        return mr_tree_get(mr_tree_get(ping_result(tracked->probing->ping), "slow"), id);
+}
+
 MrTree *monitor_traffic(const Tracked *tracked) {
         if (!tracked->probing || !tracked->probing->exporter)
                 return NULL;
-        return exporter_traffic(tracked->probing->exporter);
+        MrTree *report = exporter_traffic(tracked->probing->exporter);
+        if (tracked->probing->ping)
+                ping_add_response_times(tracked->probing->ping, report);
+        return report;
 }

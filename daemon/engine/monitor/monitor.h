@@ -68,3 +68,6 @@ void monitor_note_fresh(Monitor *monitor, Tracked *tracked, const Desire *desire
 const char *monitor_need_fresh(Monitor *monitor, Tracked *tracked, uint64_t since);
 /* Warns if work waits because no view can be fresh. */
 void monitor_warn_if_slow(const Tracked *tracked, Desire *desire, const Plan *plan);
+/* As ping_response_times(), or NULL. The second is for an id that those have. */
+MrTree *monitor_response_times(const Tracked *tracked);
+bool monitor_is_slow(const Tracked *tracked, const char *id);

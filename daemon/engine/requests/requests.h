@@ -57,3 +57,6 @@ void requests_read_triggers(Requests *requests);
 int requests_follow_annotations(Requests *requests, const Tracked *tracked, MrError *err);
 /* For a deleted member that goes before the next pass of its owner. */
 void requests_forget_annotations(Requests *requests, const MrResource *deleted);
+/* What the annotation ANNOTATION_DISCARD asks for. */
+int requests_start_empty(Requests *requests, const char *ns, const char *node, const char *reason,
+                         MrError *err) _must_check_;

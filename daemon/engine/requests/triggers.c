@@ -81,24 +81,21 @@ static bool is_pending(const Trigger *trigger) {
                value && request_is_of_annotation(value, ANNOTATION_DISCARD);
 }
 
-/* No annotation renews a node, so this one does if the node is down without its disk. */
-static int discard(const Trigger *trigger, MrError *err) {
-        static const char reason[] = FROZEN_ANNOTATION ANNOTATION_DISCARD;
-        Requests *requests = trigger->requests;
-        MrObservedNode node = observer_node(requests->observer, trigger->ns, trigger->node);
-
-        int r = requests_discard(requests, trigger->ns, trigger->node, reason, err);
-        if (r < 0 || node.fact.state == MR_NODE_RUNNING)
+/* No annotation renews a node, so this does if the node is down without its disk. */
+int requests_start_empty(Requests *requests, const char *ns, const char *node, const char *reason,
+                         MrError *err) {
+        int r = requests_discard(requests, ns, node, reason, err);
+        if (r < 0 || observer_node(requests->observer, ns, node).fact.state == MR_NODE_RUNNING)
                 return r;
-        r = records_has_data(requests->records, trigger->ns, trigger->node, true, err);
+        r = records_has_data(requests->records, ns, node, true, err);
         if (r <= 0)
                 return r;
-        r = requests_store(requests, MR_RECORD_RENEW, trigger->ns, trigger->node, reason, err);
-        if (r < 0 || has_claim(requests, trigger->ns, trigger->node, has_held_data))
+        r = requests_store(requests, MR_RECORD_RENEW, ns, node, reason, err);
+        if (r < 0 || has_claim(requests, ns, node, has_held_data))
                 return r;
         /* With nothing to remove, the pod is not stopped. It starts by itself on its new claims, so
          * no start would end the discard, which would then apply to the new data. */
-        return requests_end(requests, MR_RECORD_DISCARD, trigger->ns, trigger->node, err);
+        return requests_end(requests, MR_RECORD_DISCARD, ns, node, err);
 }
 
 static void read_node_trigger(const Trigger *trigger, const char *annotation, MrTree *still) {
@@ -123,7 +120,8 @@ static void read_node_trigger(const Trigger *trigger, const char *annotation, Mr
         int r = mr_streq(annotation, ANNOTATION_ROLL)
                         ? requests_store(trigger->requests, MR_RECORD_RESTART, trigger->ns,
                                          trigger->node, FROZEN_ANNOTATION ANNOTATION_ROLL, &err)
-                        : discard(trigger, &err);
+                        : requests_start_empty(trigger->requests, trigger->ns, trigger->node,
+                                               FROZEN_ANNOTATION ANNOTATION_DISCARD, &err);
         if (r < 0 && mr_error_kind(&err, r) != MR_INVALID)
                 return;
         if (r < 0)

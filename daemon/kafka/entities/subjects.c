@@ -128,6 +128,27 @@ static void keep_producers(const MrTree *response, const char *broker _unused_, 
         mr_tree_set(view, "producers", kafka_view_producers(response));
 }
 
+/* A broker without an authorizer must not fail the view. */
+static int accept_any(const MrTree *response _unused_, KafkaFailure *failure _unused_) {
+        return 0;
+}
+
+/* The rules that allow any operation on any topic. */
+static KafkaRequest describe_writers(const char *broker _unused_) {
+        return (KafkaRequest){
+                KAFKA_DESCRIBE_ACLS, KAFKA_ANY,
+                mr_json_parse("{\"resource_type_filter\": 2, \"pattern_type_filter\": 1, "
+                              "\"operation\": 1, \"permission_type\": 3, "
+                              "\"resource_name_filter\": null, \"principal_filter\": null, "
+                              "\"host_filter\": null}"),
+                .check = accept_any};
+}
+
+static void keep_writers(const MrTree *response, const char *broker _unused_, MrTree *view) {
+        if (mr_tree_get_int(response, "error_code", 0) == 0)
+                mr_tree_set(view, "writers", kafka_view_writers(response));
+}
+
 static KafkaRequest alter_producers(const char *broker _unused_, const MrTree *changes) {
         MrTree *body = mr_tree_new_map();
 
@@ -441,6 +462,7 @@ static const KafkaSubjectRow rows[] = {
         {"directory", "replicas", KAFKA_ASK_REPLICAS, .alter = alter_directories},
         {"leader", "replicas", KAFKA_ASK_REPLICAS, .alter = elect_leaders},
         {"leaders", "leaders", KAFKA_ASK_LEADERS, .alter = elect_in_topics},
+        {NULL, "writers", KAFKA_ASK_WRITERS, false, describe_writers, keep_writers},
         {NULL, "writes", KAFKA_ASK_WRITES},
         {NULL, "stored", KAFKA_ASK_STORED},
         {"survivor", "stranded", KAFKA_ASK_STRANDED, .alter = elect_survivors},

@@ -1,4 +1,4 @@
-/* The quotas of one user, and those of all producers. */
+/* The quotas of one user, those of all producers, and whom ACLs let write. */
 
 #include "kafka/trees.h"
 #include "kafka/view/view.h"
@@ -49,6 +49,31 @@ MrTree *kafka_view_producers(const MrTree *describe_client_quotas) {
                 const int64_t whole = mr_tree_int(rate, -1);
                 mr_tree_set(all, mr_buf_text(&key),
                             whole < 0 ? mr_tree_copy(rate) : mr_tree_new_int(whole));
+        }
+        return all;
+}
+
+/* Kafka's codes. */
+#define PATTERN_PREFIXED 4
+#define OPERATION_ALL 2
+#define OPERATION_WRITE 4
+
+MrTree *kafka_view_writers(const MrTree *describe_acls) {
+        MrTree *all = mr_tree_new_map();
+
+        MR_TREE_EACH_IN (resource, describe_acls, "resources") {
+                const bool is_prefix =
+                        mr_tree_get_int(resource, "pattern_type", 0) == PATTERN_PREFIXED;
+                MR_TREE_EACH_IN (acl, resource, "acls") {
+                        const int64_t operation = mr_tree_get_int(acl, "operation", 0);
+                        if (operation == OPERATION_ALL || operation == OPERATION_WRITE)
+                                mr_tree_set(mr_tree_need_map(
+                                                    mr_tree_need_map(all, is_prefix ? "prefixed"
+                                                                                    : "literal"),
+                                                    mr_tree_get_string(resource, "resource_name")
+                                                            ?: ""),
+                                            mr_tree_get_string(acl, "principal") ?: "", NULL);
+                }
         }
         return all;
 }

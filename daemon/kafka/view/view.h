@@ -45,6 +45,7 @@
  *      quotas: {USER: {KEY: VALUE}}   "" is the default user; null: not set
  *      producers: {ENTITY: n}         each producer_byte_rate. ENTITY is JSON, with "user" and
  *                                     "client-id" if it has them; null is the default
+ *      writers: {literal: {TOPIC: {PRINCIPAL: null}}, prefixed: the same}   whom ACLs let write
  *      topic_bytes: {ID: {PATH: {TOPIC: {PARTITION: n}}}, largest: {TOPIC: {PARTITION: n}}}
  *      log_dirs: {ID: {PATH: n}}      replicas in each directory; -1: offline
  *                                     A view without topics always has it.
@@ -97,6 +98,7 @@ typedef enum KafkaAsk {
         KAFKA_ASK_PRODUCERS = 1U << 10,
         KAFKA_ASK_TOPIC_BYTES = 1U << 11,
         KAFKA_ASK_STORED = 1U << 12,
+        KAFKA_ASK_WRITERS = 1U << 13,
         /* This flag alone means that the client talks to controllers. */
         KAFKA_ASK_CONTROLLERS = KAFKA_ASK_REGISTRATIONS,
 } KafkaAsk;
@@ -121,6 +123,7 @@ MrTree *kafka_view_partitions(const MrTree *metadata, const MrTree *minimums,
 MrTree *kafka_view_leaders(const MrTree *metadata);
 MrTree *kafka_view_quorum(const MrTree *describe_quorum);
 MrTree *kafka_view_quotas(const MrTree *describe_client_quotas);
+MrTree *kafka_view_writers(const MrTree *describe_acls);
 MrTree *kafka_view_producers(const MrTree *describe_client_quotas);
 /* These add a DescribeConfigs result to a view: of a broker, of the cluster (id ""), and of
  * loggers. */

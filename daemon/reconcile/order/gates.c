@@ -145,6 +145,14 @@ static bool is_excused(const PlanInput *input, const char *node, const char *wai
                (works_unready(input, node) && facts_node_unready(input->facts, waiter));
 }
 
+/* Whether the node stays down until its data is discarded, as when its volumes are on a lost
+ * machine. Two such nodes would wait for each other for ever. */
+static bool is_stranded(const PlanInput *input, const char *node) {
+        return mr_observed_node(input->facts, node)->is_unplaced ||
+               (gates_state(input, node) == MR_NODE_STOPPED && input->discards &&
+                mr_pairs_get(input->discards, node));
+}
+
 /* The wait for the first node that holds this step on `waiter`. */
 static const Wait *who_is_not_ready(const PlanInput *input, Plan *plan, const char *waiter,
                                     Held step) {
@@ -158,7 +166,9 @@ static const Wait *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                                            !gates_has_expired(input, node);
                 const Held held =
                         doubts_expiry && step == HELD_OTHER_REPAIR ? HELD_OTHER_RESTART : step;
-                if (gate_is_open(input, held, node) || is_excused(input, node, waiter))
+                if (gate_is_open(input, held, node) || is_excused(input, node, waiter) ||
+                    (step == HELD_OTHER_DISCARD && is_stranded(input, node) &&
+                     is_stranded(input, waiter)))
                         continue;
                 Wait wait = {WAIT_HEALTH, "NodeNotReady", node};
                 if (doubts_expiry && !gates_unseen(input, node))

@@ -11,13 +11,16 @@
 #include "sdk/adoption.h"
 #include "str.h"
 
+#define CLOCK_SLACK_SEC 300
+
 /* Seconds until a node stopped by hand is started; 0: now. */
 static int64_t grace_left(Order *order, const MrNodeFact *fact) {
         if (!fact || fact->state != MR_NODE_STOPPED || fact->since == 0 ||
             order_begins_anew(order, fact->node))
                 return 0;
         int64_t left = fact->since + order->input->grace_sec - mr_facts_now(order->input->facts);
-        return left > 0 ? left : 0;
+        /* A stop in the future means that a clock has jumped. */
+        return left > 0 && left <= order->input->grace_sec + CLOCK_SLACK_SEC ? left : 0;
 }
 
 static const char *start_reason(Order *order, const MrNodeFact *fact, bool is_ours) {

@@ -267,7 +267,15 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: "Producers of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} are slowed: {{ $labels.claim }} has {{ $value | humanizeDuration }} left, and these topics grow most: {{ $labels.topics }}"
-        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-disk-is-nearly-full
+        runbook_url: file:///usr/share/doc/millrace/manual/slowed-producers.md#what-to-do
+    - alert: MillraceBrokerSlow
+      # Fires when a broker has answered much slower than its peers for over a minute.
+      expr: max without (instance, pod) (millrace_node_slow) == 1
+      for: 1m
+      labels: {severity: warning}
+      annotations:
+        summary: "Broker {{ $labels.node_id }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is slow, and holds up writes with acks=all"
+        runbook_url: file:///usr/share/doc/millrace/manual/remedies.md#a-slow-broker
     - alert: MillraceDiskLow
       # Fires when less than 15% of a disk is free.
       # Replaces Strimzi's `KafkaRunningOutOfSpace`.

@@ -23,6 +23,7 @@ static Object *object_free(Object *object) {
         free(object->revision);
         free(object->size_refusal);
         free(object->no_successor);
+        free(object->lost_machine);
         mr_tree_free(object->unwritable);
         mr_tree_free(object->drain_refusal);
         free(object->first_unwritable);
@@ -305,6 +306,7 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
                 object->is_refused = object->is_unpinned = false;
                 free(TAKE(object->size_refusal));
                 free(TAKE(object->no_successor));
+                free(TAKE(object->lost_machine));
                 object->unwritable = mr_tree_free(object->unwritable);
                 object->drain_refusal = mr_tree_free(object->drain_refusal);
                 is_changed = true;

@@ -38,7 +38,10 @@ typedef struct Object {
         char *size_refusal;     /* of a claim: why the server did not take the size last sent */
         char *no_successor;     /* of a pod: why the next one is refused; see apply/successors.c */
         bool is_next_denied;    /* that was a policy, which may have looked only at who asked */
-        MrTree *drain_refusal;  /* of a pod or a budget; see apply/drain-refusal.c */
+        /* Of an unschedulable pod: the machine of its volumes if that no longer exists, and "" if
+         * they have no such machine. NULL: unknown. See observe/stranded.c. */
+        char *lost_machine;
+        MrTree *drain_refusal; /* of a pod or a budget; see apply/drain-refusal.c */
         Refusals refusals;
         char texts[]; /* of `ns` and `name` */
 } Object;

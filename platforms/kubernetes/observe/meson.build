@@ -16,6 +16,7 @@ kubernetes_sources += files(
   'state-serving.c',
   'state-sizes.c',
   'state.c',
+  'stranded.c',
   'streams.c',
   'unseen.c',
   'watch.c',

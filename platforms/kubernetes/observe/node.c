@@ -197,6 +197,15 @@ static void add_limits(const Object *set, const Object *pod, MrTree *node) {
                 mr_tree_set_bool(node, MR_FIXED_LIMITS_KEY, true);
 }
 
+/* The scheduler's words count only while nothing better is known. */
+static const char *stranded_by(const Object *pod) {
+        if (!mr_tree_get(pod->state, "tied"))
+                return NULL;
+        if (pod->lost_machine)
+                return *pod->lost_machine ? pod->lost_machine : NULL;
+        return mr_tree_get_bool(pod->state, "tied", false) ? "" : NULL;
+}
+
 /* Either `set` or `pod` may be NULL. */
 static void add_node(Seen *seen, const char *ns, const char *name, const Object *set,
                      const Object *pod) {
@@ -220,6 +229,7 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
         state_copy_start(node, pod ? pod->state : NULL, fact.state);
         add_limits(set, pod, node);
+        mr_tree_set_string(node, MR_STRANDED_KEY, pod ? stranded_by(pod) : NULL);
         if (pod)
                 zones_tell(seen, pod, node);
         if (set && set->killed > 0)

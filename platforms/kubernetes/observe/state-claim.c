@@ -40,6 +40,7 @@ void state_of_claim(MrTree *state, const MrTree *claim) {
         set_bytes(state, "size", mr_tree_get(mr_tree_get(spec, "resources"), "requests"));
         if (mr_tree_get(metadata, "deletionTimestamp"))
                 mr_tree_set_string(state, "volume", mr_tree_get_string(spec, "volumeName"));
+        mr_tree_set_string(state, "bound_to", mr_tree_get_string(spec, "volumeName"));
         set_bytes(state, "capacity", mr_tree_get(status, "capacity"));
         if (!mr_tree_get(state, "capacity") && mr_tree_get(metadata, "creationTimestamp"))
                 mr_tree_set_int(state, "unbound_since",

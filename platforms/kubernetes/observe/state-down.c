@@ -130,8 +130,7 @@ static void note_containers(MrTree *state, const MrTree *pod) {
 
 /* --- machines */
 
-/* The daemon may not read volumes. So it cannot tell a lost machine from one that
- * is drained or full, and leaves that to the user. */
+/* A pod does not tell a lost machine from one that is drained or full. See also stranded.c. */
 static void note_replacement(MrTree *state, const MrTree *pod) {
         const char *set = mr_tree_get_string(state, "set"),
                    *machine = mr_tree_get_string(state, "silent");
@@ -185,8 +184,13 @@ static void note_unplaced(MrTree *state, const MrTree *pod) {
                 advice = "make room on a machine; " IF_NO_MORE_ROOM;
         }
         note_replacement(state, pod);
-        if (is_tied_by_volume(message))
-                advice = mr_tree_get_string(state, MR_REPLACEMENT_KEY) ?: advice;
+        if (is_tied_by_volume(message) && mr_tree_get(state, MR_REPLACEMENT_KEY)) {
+                /* Whether its machine may be lost, and not only full, cordoned or tainted. */
+                mr_tree_set_bool(state, "tied",
+                                 !advice && !strstr(message, "unschedulable") &&
+                                         !strstr(message, "taint"));
+                advice = mr_tree_get_string(state, MR_REPLACEMENT_KEY);
+        }
         _cleanup_free_ char *advised =
                 advice ? mr_strf("%s; the scheduler says: %s", advice, message) : NULL;
         state_set_words(state, "message", mr_tree_get_string(placed, "reason"), advised ?: message);

@@ -156,6 +156,7 @@ const MrFactField view_fields[] = {
         MR_FACT_INDEX("disks", ClusterView, disks, disks_fields),
         MR_FACT_INDEX("stranded", ClusterView, stranded, topic_fields),
         MR_FACT_INDEX("reassignments", ClusterView, reassignments, topic_fields),
+        MR_FACT("writers", ClusterView, writers),
         MR_FACT_INDEX("topic_bytes", ClusterView, topic_bytes, tree_fields),
         MR_FACT("producers", ClusterView, producers),
         MR_FACT("replicas", ClusterView, replicas),

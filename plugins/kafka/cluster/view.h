@@ -154,7 +154,7 @@ typedef struct ClusterView {
         SeenTrees quotas, features, votes, registrations, controllers;
         SeenGroups log_dirs;
         SeenTrees offline_dirs, topic_bytes;
-        const MrTree *producers;
+        const MrTree *producers, *writers;
         MR_LIST_OF(SeenSpaces) space;
         MR_LIST_OF(SeenDisks) disks;
         MR_LIST_OF(SeenTopic) stranded, reassignments;

@@ -5,9 +5,11 @@
  *
  * Each of its values is a power of two and SLOW_MARK. So it can tell them from those of users, also
  * when one changes a quota meanwhile. Its request has `own`: for each entry that it changes, the
- * former value, or null. The key of an entry is as in the view `producers`. */
+ * former value, or null. One beyond 63 bits is a text, because a status would round it. The key of
+ * an entry is as in the view `producers`. */
 
 #include <math.h>
+#include <stdlib.h>
 
 #include "internal/remedies.h"
 
@@ -15,11 +17,20 @@
 #define SLOW_QUOTA "producer_byte_rate"
 #define SLOW_MARK 7
 #define SLOW_RATE_MIN 1024
+/* The largest value, for those who are not slowed. A double loses the mark of a much larger one. */
+#define SLOW_EXEMPT ((INT64_C(1) << 50) + SLOW_MARK)
 
 static inline bool slowed_is_marked(double value) {
         int exponent;
 
-        return value > SLOW_RATE_MIN && frexp(value - SLOW_MARK, &exponent) == 0.5;
+        return value > SLOW_RATE_MIN && value <= (double) SLOW_EXEMPT &&
+               frexp(value - SLOW_MARK, &exponent) == 0.5;
+}
+
+/* A value of `own` as a number, or `fallback`. */
+static inline double slowed_number(const MrTree *value, double fallback) {
+        return mr_tree_string(value) ? strtod(mr_tree_string(value), NULL)
+                                     : mr_tree_real(value, fallback);
 }
 
 /* The key of a user's own entry. */

@@ -4,6 +4,7 @@
 
 #include "internal/kafka-rules.h"
 #include "internal/observed.h"
+#include "internal/remedies.h"
 #include "plugins/common/nodes/members.h"
 #include "plugins/kafka/cluster/relocation.h"
 #include "plugins/kafka/quorum/quorum.h"
@@ -98,6 +99,11 @@ bool kafka_is_out_of_reach(const KafkaCluster *cluster, const KafkaNode *node) {
         return mr_tree_get(ping_of(cluster, "out_of_reach"), ID_KEY(node->id));
 }
 
+bool kafka_is_slow(const KafkaCluster *cluster, const KafkaNode *node) {
+        return node->is_broker && look_node_runs(cluster, node) &&
+               mr_tree_get(ping_of(cluster, "slow"), ID_KEY(node->id));
+}
+
 static bool does_any_answer(const KafkaCluster *cluster) {
         KafkaNode node;
 
@@ -168,6 +174,25 @@ static void add_silent_disks(const KafkaCluster *cluster, MrParts *parts) {
                                  (MrFinding){MR_VERDICT_WRITES_REFUSED,
                                              mr_arena_strf(cluster->arena, "writes to %s hang",
                                                            mr_names_text(cluster->arena, names))});
+}
+
+/* Such a broker stays in sync, so each write with acks=all waits for it. */
+static void add_slow(const KafkaCluster *cluster, MrParts *parts) {
+        const bool is_stopped =
+                mr_tree_get(mr_remedy_request(cluster->facts, SLOW_BROKER_REMEDY), "stops");
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                if (!kafka_is_slow(cluster, &cluster->nodes[i]))
+                        continue;
+                const char *message = mr_arena_strf(
+                        cluster->arena,
+                        "%s answers much slower than the other brokers, and holds up its clients",
+                        cluster->nodes[i].name);
+                mr_parts_warn(parts, "SlowBroker", "%s", message);
+                mr_parts_finding(parts, (MrFinding){is_stopped ? MR_VERDICT_CHANGING
+                                                               : MR_VERDICT_WAITING_FOR_YOU,
+                                                    message});
+        }
 }
 
 /* --- the findings */
@@ -265,6 +290,7 @@ void kafka_findings(const KafkaCluster *cluster, MrParts *parts) {
         };
 
         add_silent_disks(cluster, parts);
+        add_slow(cluster, parts);
         if (add_silence(cluster, parts))
                 return;
         if (!cluster->view->partitions.are_known)

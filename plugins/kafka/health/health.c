@@ -315,7 +315,8 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNod
         health->has_expired = certificates_are_refused(cluster, node);
         health->leads = node->id == active_controller(cluster);
         /* The partitions of a broker that lags may be unable to spare any other. */
-        bool is_first = lags ? may_stop : !kafka_is_ready(cluster, node->name);
+        bool is_first = lags ? may_stop
+                             : !kafka_is_ready(cluster, node->name) || kafka_is_slow(cluster, node);
         health->order = former          ? ORDER_FORMER_ADDRESS
                         : is_first      ? ORDER_NOT_READY
                         : health->leads ? ORDER_ACTIVE_CONTROLLER

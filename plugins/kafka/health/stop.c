@@ -8,6 +8,7 @@
 #include "faults.h"
 #include "findings.h"
 #include "internal/clocks.h"
+#include "internal/remedies.h"
 #include "plugins/kafka/certificates/certificates.h"
 #include "plugins/kafka/cluster/relocation.h"
 #include "plugins/kafka/listeners/listener.h"
@@ -289,6 +290,23 @@ const char *kafka_hosted_text(const KafkaCluster *cluster, int64_t id) {
                              kafka_hosted(cluster, id) == 1 ? "it" : "them", id);
 }
 
+/* The slow broker would get more partitions to lead, and could be the one that makes the minimum.
+ * A node that needs a repair does not wait. */
+static const char *slow_peer(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (kafka_is_slow(cluster, node) || !kafka_is_ready(cluster, node->name) ||
+            certificates_are_refused(cluster, node))
+                return NULL;
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (kafka_is_slow(cluster, &cluster->nodes[i]) &&
+                    !mr_remedy_is_off(cluster->resource, SLOW_BROKER_REMEDY))
+                        return mr_arena_strf(cluster->arena,
+                                             "%s is slow; restart it first, or annotate the Kafka "
+                                             "with " MR_REMEDIES_OFF_ANNOTATION
+                                             "=" SLOW_BROKER_REMEDY,
+                                             cluster->nodes[i].name);
+        return NULL;
+}
+
 const char *stop_waits(const KafkaCluster *cluster, const KafkaNode *node,
                        int64_t *ret_passes_sec) {
         const char *waits = NULL;
@@ -298,5 +316,7 @@ const char *stop_waits(const KafkaCluster *cluster, const KafkaNode *node,
                 return stop_of_starting(cluster, node);
         if (node->is_broker)
                 waits = stop_of_broker(cluster, node, ret_passes_sec);
-        return waits || !node->is_controller ? waits : stop_of_controller(cluster, node);
+        if (!waits && node->is_controller)
+                waits = stop_of_controller(cluster, node);
+        return waits ?: slow_peer(cluster, node);
 }

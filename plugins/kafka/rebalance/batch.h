@@ -13,9 +13,10 @@ typedef struct Mover {
         MrParts *parts;
         MovesRecord *record; /* it becomes the data of the procedure at the end of the pass */
         Layout layout;
-        MrInts emptied;      /* ids of the brokers that the current request empties */
-        const char *unready; /* why no move may start now, or NULL */
-        bool lags;           /* a broker has passing lag, which only lowers the rate */
+        MrInts emptied;                /* ids of the brokers that the current request empties */
+        const char *unready;           /* why no move may start now, or NULL */
+        const char *unready_to_demote; /* the same for a demotion */
+        bool lags;                     /* a broker has passing lag, which only lowers the rate */
         int64_t rate; /* the purpose's own limit in bytes per second; 0: that of the cluster */
         int64_t moves_per_broker; /* of large replicas in a batch; 0: five */
         bool elects;              /* it waits for elections; a batch does not end before them */

@@ -68,8 +68,7 @@ static const char *plan(Job *job) {
 }
 
 static bool keeps(const Job *job, Move move) {
-        return job->is_wanted && move.from.n == move.to.n &&
-               replicas_added(move.from, move.to) == 0;
+        return job->is_wanted && replicas_are_reordered(move.from, move.to);
 }
 
 static int64_t bytes_left(const Job *job _unused_) {

@@ -117,14 +117,15 @@ const char *moves_weakness(const Rebalance *planned, MrArena *arena) {
 
 /* --- between batches */
 
-/* It also sets `lags`. */
-static const char *find_unready(Mover *mover, const MrHealth *health) {
+/* It also sets `lags`. A demotion copies nothing, and its brokers may be too slow to answer. */
+static const char *find_unready(Mover *mover, const MrHealth *health, bool demotes) {
         const KafkaCluster *cluster = mover->cluster;
+        const Replicas demoted = demotes ? demotion_brokers(cluster) : (Replicas){};
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 /* A controller that leaves is unready once it has lost its vote. */
-                if (node->leaves || batch_is_lost(mover, node))
+                if (node->leaves || batch_is_lost(mover, node) || replicas_have(demoted, node->id))
                         continue;
                 /* A broker with a failed disk does not become ready. It gets no replicas, and no
                  * partition moves that would wait for it. */
@@ -133,7 +134,7 @@ static const char *find_unready(Mover *mover, const MrHealth *health) {
                 if (!starts_is_working(cluster, health, i))
                         return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
                 mover->lags |= !kafka_is_ready(cluster, node->name);
-                if (node->is_broker && !MR_FIND(cluster->view->disks, ID_KEY(node->id)))
+                if (node->is_broker && !demotes && !MR_FIND(cluster->view->disks, ID_KEY(node->id)))
                         return mr_arena_strf(cluster->arena, "%s does not report its disks",
                                              node->name);
         }
@@ -158,9 +159,11 @@ static const char *try_purpose(const Purpose *purpose, Job *job) {
         const ClusterView *view = job->cluster->view;
         _cleanup_(mr_tree_freep) MrTree *before = moves_record_tree(job->mover->record);
         Mover *mover = job->mover;
+        const char *unready =
+                purpose == &demotion_purpose ? mover->unready_to_demote : mover->unready;
 
-        if (mover->unready)
-                return mover->unready;
+        if (unready)
+                return unready;
         if (view->reassignments.n > 0)
                 return mr_arena_strf(job->cluster->arena, "another reassignment of %s ends first",
                                      view->reassignments.items[0].key);
@@ -299,6 +302,14 @@ static void open_notes(const Purpose *purpose, Job *job, const char *obstacle) {
                 MR_DROP(job->mover->record->notes, purpose->name);
 }
 
+static void note_unready(Mover *mover, const MrHealth *health, bool has_batch) {
+        const char *cordon = cordon_unlifted(mover->cluster);
+        const bool demotes = has_batch && is_current(mover, &demotion_purpose);
+
+        mover->unready_to_demote = find_unready(mover, health, true) ?: cordon;
+        mover->unready = find_unready(mover, health, demotes) ?: cordon;
+}
+
 void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         MrProcedure *procedure = &out->procedure;
         MovesRecord record = {};
@@ -344,7 +355,7 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
                 is_wanted |= jobs[i].is_wanted;
         }
         if (has_layout)
-                mover.unready = find_unready(&mover, &out->health) ?: cordon_unlifted(cluster);
+                note_unready(&mover, &out->health, procedure->phase != BATCH_PLANNING);
         const char *obstacle = begin_or_end(&mover, is_wanted);
         for (size_t i = 0; i < N_PURPOSES; i++)
                 open_notes(purposes[i], &jobs[i], obstacle);

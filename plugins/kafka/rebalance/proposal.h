@@ -28,6 +28,10 @@ typedef struct Replay {
 
 /* How many of `to` are not in `from`. */
 int64_t replicas_added(Replicas from, Replicas to);
+/* Such a move copies nothing. */
+static inline bool replicas_are_reordered(Replicas from, Replicas to) {
+        return from.n == to.n && replicas_added(from, to) == 0;
+}
 /* Sets the targets of the moves that are left. If no batch may begin, it sets job->waits. It
  * skips partitions that have changed, such as those of a topic that was created again. Unless the
  * proposal `has_begun`, many of them make it stale. */

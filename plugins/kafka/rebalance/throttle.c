@@ -72,7 +72,7 @@ static void list_replica(const Mover *mover, const RebalancePartition *partition
  * with fewer replicas than the minimum, it would refuse writes with acks=all during the copy.
  * Another order of the same replicas needs no copy. */
 bool throttle_lowers(const Mover *mover, const RebalancePartition *partition, Replicas to) {
-        if (to.n == partition->replicas.n && replicas_added(to, partition->replicas) == 0)
+        if (replicas_are_reordered(partition->replicas, to))
                 return false;
         return (int64_t) partition->replicas.n <
                mr_tree_get_int(mover->cluster->view->minimums, partition->topic, 1);
@@ -94,8 +94,14 @@ static void lower_minimum(const Mover *mover, const RebalancePartition *partitio
         need_option(mover, partition->topic, MINIMUM)->value = kafka_id_text(mover->cluster, n);
 }
 
+static bool needs_throttle(const Mover *mover, Replicas from, Replicas to) {
+        return relocation_work(mover->cluster) || !replicas_are_reordered(from, to);
+}
+
 /* Any old replica may become the source of the copy. */
 void throttle_record(const Mover *mover, const RebalancePartition *partition) {
+        if (!needs_throttle(mover, partition->replicas, partition->target))
+                return;
         lower_minimum(mover, partition);
         for (size_t i = 0; i < partition->replicas.n; i++)
                 list_replica(mover, partition, LEADERS, partition->replicas.ids[i]);
@@ -368,8 +374,11 @@ void throttle_adapt(const Mover *mover) {
                 mover->record->rate_since = mr_number(mr_facts_now(mover->cluster->facts));
         }
         for (size_t i = 0; i < batch_size(mover); i++) {
-                claim_rates(mover, batch_move(mover, i).from);
-                claim_rates(mover, batch_move(mover, i).to);
+                const Move move = batch_move(mover, i);
+                if (!needs_throttle(mover, move.from, move.to))
+                        continue;
+                claim_rates(mover, move.from);
+                claim_rates(mover, move.to);
         }
 }
 

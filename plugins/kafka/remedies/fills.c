@@ -7,6 +7,7 @@
 #include "plugins/kafka/cluster/volumes.h"
 #include "plugins/kafka/config/slowed.h"
 #include "plugins/kafka/health/probe.h"
+#include "writers.h"
 
 #define VOLUMES "volumes"
 #define TOPICS_NAMED 3
@@ -33,7 +34,7 @@ static int64_t window_ms(const KafkaCluster *cluster, FillWindow window) {
 }
 
 /* --- samples: {size, WINDOW: {at, free, growth}, low: {at, free, growth}, sizes, written, copied,
- * topics}
+ * topics, byTopic}
  */
 
 static void set_point(MrTree *point, int64_t at_ms, int64_t free_bytes, int64_t growth) {
@@ -63,15 +64,20 @@ static int64_t advance(const KafkaCluster *cluster, const Fill *fill, FillWindow
         return elapsed;
 }
 
+size_t fill_fastest(const MrTree *by_topic) {
+        size_t best = 0;
+
+        MR_TREE_EACH (growth, by_topic)
+                if (mr_tree_int(growth, 0) > mr_tree_int(mr_tree_at(by_topic, best), 0))
+                        best = growth_at;
+        return best;
+}
+
 static const char *fastest_text(MrArena *arena, MrTree *growths) {
         const char *text = NULL;
 
         for (int n = 0; n < TOPICS_NAMED && mr_tree_size(growths) > 0; n++) {
-                size_t best = 0;
-                for (size_t i = 1; i < mr_tree_size(growths); i++)
-                        if (mr_tree_int(mr_tree_at(growths, i), 0) >
-                            mr_tree_int(mr_tree_at(growths, best), 0))
-                                best = i;
+                const size_t best = fill_fastest(growths);
                 text = mr_arena_strf(arena, "%s%s%s", text ?: "", text ? ", " : "",
                                      mr_tree_key(growths, best));
                 mr_tree_remove_at(growths, best);
@@ -121,12 +127,14 @@ static void compare_topics(const KafkaCluster *cluster, const MrTree *topics, in
                               whole = MAX(rise_of(before, now, "whole"), 0),
                               bytes = rise_of(before, now, "n") == 0 ? MIN(own, whole) : 0;
                 if (bytes > 0)
-                        mr_tree_set_int(growths, mr_tree_key(sums, i), bytes);
+                        mr_tree_set_int(growths, mr_tree_key(sums, i),
+                                        (int64_t) ((double) bytes * 1000 / (double) elapsed_ms));
                 written += (double) bytes;
                 copied += (double) (own - bytes);
         }
         mr_tree_set_int(samples, "written", (int64_t) (written * 1000 / (double) elapsed_ms));
         mr_tree_set_int(samples, "copied", (int64_t) (copied * 1000 / (double) elapsed_ms));
+        mr_tree_set(samples, "byTopic", mr_tree_copy(growths));
         mr_tree_set_string(samples, "topics", fastest_text(cluster->arena, growths));
         mr_tree_remove(samples, "sizes");
         if (topics)
@@ -155,6 +163,7 @@ static void read_samples(const KafkaCluster *cluster, const MrTree *samples, Fil
         fill->copied = mr_tree_get_int(samples, "copied", 0);
         fill->growth[FILL_SECONDS] -= fill->copied;
         fill->topics = mr_arena_strdup(cluster->arena, mr_tree_get_string(samples, "topics"));
+        fill->by_topic = mr_tree_get(samples, "byTopic");
         fill->is_steady =
                 low &&
                 mr_watch(cluster->facts).now_ms - mr_tree_get_int(low, "at", 0) < RETENTION_MS &&
@@ -301,6 +310,8 @@ void fills_watch(const KafkaCluster *cluster, MrDesired *out) {
         }
         if (is_close || needs_topics)
                 mr_strings_add(cluster->arena, &kafka_probe(out)->also, "topic_bytes");
+        if (is_close || are_slowed(cluster))
+                writers_ask(cluster, out);
         mr_tree_set_int(mr_parts_watch(cluster->parts), MR_WATCH_PROBE_KEY,
                         is_close && !are_slowed(cluster) ? CLOSE_PROBE_SEC : probe_sec);
 }

@@ -31,6 +31,7 @@ typedef struct Fill {
          * slowed. */
         int64_t written, copied;
         const char *topics;
+        const MrTree *by_topic; /* {TOPIC: its part of `written`}; may be NULL */
         /* Retention has made room at about this level before, and will again. */
         bool is_steady;
 } Fill;
@@ -41,6 +42,8 @@ typedef MR_LIST_OF(Fill) Fills;
 Fills fills_of(const KafkaCluster *cluster);
 /* The seconds until it is full at the growth of that window, or INT64_MAX. */
 int64_t fill_left_sec(const Fill *fill, FillWindow window);
+/* The index of the topic that grows most. */
+size_t fill_fastest(const MrTree *by_topic);
 /* Whether less than a quarter is free. */
 bool fill_is_low(const Fill *fill);
 /* Whether the platform has seen it full, while Kafka does not serve it. */

@@ -7,7 +7,10 @@ kafka_sources += remedy_sources + files(
   'level-brokers.c',
   'rates.c',
   'replace-host.c',
+  'replace-machine.c',
   'reserve.c',
+  'slow-broker.c',
   'slow.c',
   'table.c',
+  'writers.c',
 )

@@ -12,7 +12,6 @@
 #include "plugins/kafka/cluster/entity.h"
 #include "plugins/kafka/config/slowed.h"
 
-#define EXEMPT ((INT64_C(1) << 50) + SLOW_MARK)
 #define EACH_USER "{\"user\":null}"
 #define EACH_CLIENT "{\"client-id\":null}"
 #define EACH_USER_AND_CLIENT "{\"client-id\":null,\"user\":null}"
@@ -25,14 +24,14 @@ static bool is_ours(const MrTree *value) {
 
 static bool has_own_value(const MrTree *seen, const MrTree *own, const char *key) {
         return mr_tree_get(seen, key) &&
-               (!is_ours(mr_tree_get(seen, key)) || mr_tree_real(mr_tree_get(own, key), 0) > 0);
+               (!is_ours(mr_tree_get(seen, key)) || slowed_number(mr_tree_get(own, key), 0) > 0);
 }
 
 bool rates_are_lowered(const KafkaCluster *cluster) {
         const MrTree *seen = cluster->raw_view->producers;
 
         for (size_t i = 0; i < mr_tree_size(seen); i++)
-                if (mr_tree_int(mr_tree_at(seen, i), 0) == EXEMPT)
+                if (mr_tree_int(mr_tree_at(seen, i), 0) == SLOW_EXEMPT)
                         return true;
         return false;
 }
@@ -68,9 +67,42 @@ static void add_defaults(const KafkaCluster *cluster, const MrTree *own, MrStrin
         mr_strings_add(cluster->arena, keys, EACH_USER_AND_CLIENT);
 }
 
+/* An entry for a user would hide one for a client id, which may be lower. */
+bool rates_may_single_out(const RemedyRun *run) {
+        const MrTree *seen = run->cluster->raw_view->producers;
+
+        for (size_t i = 0; i < mr_tree_size(seen); i++) {
+                _cleanup_(mr_tree_freep) MrTree *entity = mr_json_parse(mr_tree_key(seen, i));
+                if (mr_tree_get(entity, "client-id") && !mr_tree_get_string(entity, "user"))
+                        return false;
+        }
+        return seen;
+}
+
+/* A user that the default user's rate holds back more needs no entry. */
+static void add_users(const KafkaCluster *cluster, const MrTree *users, int64_t rate,
+                      MrStrings *keys) {
+        if (mr_tree_real(mr_tree_get(cluster->raw_view->producers, EACH_USER), INFINITY) <=
+            (double) rate)
+                return;
+        for (size_t i = 0; i < mr_tree_size(users); i++)
+                mr_strings_add(cluster->arena, keys,
+                               slowed_user_key(cluster->arena, mr_tree_key(users, i)));
+}
+
+static bool is_slowed(const MrTree *users, const char *key) {
+        _cleanup_(mr_tree_freep) MrTree *entity = users ? mr_json_parse(key) : NULL;
+
+        return !users || mr_tree_get(users, mr_tree_get_string(entity, "user") ?: "");
+}
+
+static const char *text_of(MrArena *arena, double value) {
+        return value > 0 ? mr_arena_strf(arena, "%.0f", value) : NULL;
+}
+
 /* Whatever is not marked is a user's latest wish, and so is an entry that has gone. */
-static void note_own(const KafkaCluster *cluster, const MrStrings *exempt, int64_t rate,
-                     MrTree *own) {
+static void note_own(const KafkaCluster *cluster, const MrStrings *exempt, const MrTree *users,
+                     int64_t rate, MrTree *own) {
         const MrTree *seen = cluster->raw_view->producers;
         MrStrings added = {};
 
@@ -79,20 +111,24 @@ static void note_own(const KafkaCluster *cluster, const MrStrings *exempt, int64
                         mr_tree_remove_at(own, i);
         for (size_t i = 0; i < exempt->n; i++)
                 mr_strings_add(cluster->arena, &added, exempt->items[i]);
-        add_defaults(cluster, own, &added);
+        if (users)
+                add_users(cluster, users, rate, &added);
+        else
+                add_defaults(cluster, own, &added);
         for (size_t i = 0; i < added.n; i++)
                 if (!has_own_value(seen, own, added.items[i]))
                         mr_tree_set(own, added.items[i], mr_tree_new_null());
         for (size_t i = 0; i < mr_tree_size(seen) && mr_tree_size(own) < ENTRIES_MAX; i++) {
                 const MrTree *value = mr_tree_at(seen, i);
+                const char *key = mr_tree_key(seen, i);
                 if (!is_ours(value) && mr_tree_real(value, 0) > (double) rate &&
-                    !mr_strings_has(exempt, mr_tree_key(seen, i)))
-                        mr_tree_set(own, mr_tree_key(seen, i), mr_tree_copy(value));
+                    !mr_strings_has(exempt, key) && is_slowed(users, key))
+                        mr_tree_set(own, key,
+                                    mr_tree_int(value, -1) < 0
+                                            ? mr_tree_new_string(text_of(cluster->arena,
+                                                                         mr_tree_real(value, 0)))
+                                            : mr_tree_copy(value));
         }
-}
-
-static const char *text_of(MrArena *arena, double value) {
-        return value > 0 ? mr_arena_strf(arena, "%.0f", value) : NULL;
 }
 
 /* A value of 0 removes the entry. Returns whether it has that value already. */
@@ -115,6 +151,19 @@ static bool set(const KafkaCluster *cluster, const char *key, double value, bool
         return false;
 }
 
+/* An added entry of a user must not give it more than the default user's rate, when the rate rises
+ * again. It keeps the mark. */
+static double ceiling_of(const RemedyRun *run) {
+        const double usual =
+                mr_tree_real(mr_tree_get(run->cluster->raw_view->producers, EACH_USER), 0);
+        int exponent;
+
+        (void) frexp(usual - SLOW_MARK, &exponent);
+        return mr_tree_get(run->saved, "users") && usual > 2 * SLOW_RATE_MIN && exponent <= 50
+                       ? (double) ((INT64_C(1) << (exponent - 1)) + SLOW_MARK)
+                       : INFINITY;
+}
+
 bool rates_lower(RemedyRun *run, int64_t rate) {
         const KafkaCluster *cluster = run->cluster;
         const MrStrings exempt = exempt_keys(cluster);
@@ -123,14 +172,15 @@ bool rates_lower(RemedyRun *run, int64_t rate) {
 
         if (!cluster->raw_view->producers)
                 return false;
-        note_own(cluster, &exempt, rate + SLOW_MARK, own);
+        const double ceiling = ceiling_of(run);
+        note_own(cluster, &exempt, mr_tree_get(run->saved, "users"), rate + SLOW_MARK, own);
         for (size_t i = 0; i < mr_tree_size(own); i++) {
                 const char *key = mr_tree_key(own, i);
                 const MrTree *saved = mr_tree_get(mr_tree_get(run->saved, "own"), key);
                 const double value =
                         mr_strings_has(&exempt, key)
-                                ? (double) EXEMPT
-                                : MIN(mr_tree_real(saved, INFINITY), (double) (rate + SLOW_MARK));
+                                ? (double) SLOW_EXEMPT
+                                : MIN(slowed_number(saved, ceiling), (double) (rate + SLOW_MARK));
                 is_done &= saved && mr_tree_equal(saved, mr_tree_at(own, i)) &&
                            set(cluster, key, value, false);
         }
@@ -146,7 +196,7 @@ bool rates_restore(RemedyRun *run) {
         for (size_t i = 0; i < mr_tree_size(seen); i++) {
                 const MrTree *former = mr_tree_get(own, mr_tree_key(seen, i));
                 if (is_ours(mr_tree_at(seen, i)) && (former || rates_are_lowered(run->cluster)))
-                        is_done &= set(run->cluster, mr_tree_key(seen, i), mr_tree_real(former, 0),
+                        is_done &= set(run->cluster, mr_tree_key(seen, i), slowed_number(former, 0),
                                        true);
         }
         return is_done;

@@ -6,7 +6,6 @@
 
 #include "internal/effects.h"
 #include "internal/tenants.h"
-#include "sdk/java-properties.h"
 #include "sdk/verdict.h"
 
 int64_t remedy_lasted_sec(const RemedyRun *run, const char *key, bool is_true) {
@@ -129,9 +128,6 @@ static void run_row(const Remedy *row, const KafkaCluster *cluster, bool is_off,
 }
 
 void remedies_run(const Remedy *const *table, const KafkaCluster *cluster, MrDesired *out) {
-        _cleanup_(mr_tree_freep) MrTree *off = mr_properties_split(
-                mr_pairs_get(&cluster->resource->annotations, REMEDIES_OFF_ANNOTATION), ',');
-
         for (; *table; table++)
-                run_row(*table, cluster, mr_tree_has_string(off, (*table)->name), out);
+                run_row(*table, cluster, mr_remedy_is_off(cluster->resource, (*table)->name), out);
 }

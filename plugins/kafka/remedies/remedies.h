@@ -14,8 +14,6 @@
 #include "internal/remedies.h"
 #include "plugins/kafka/cluster/cluster.h"
 
-#define REMEDIES_OFF_ANNOTATION "millrace.io/disabled-remedies"
-
 typedef enum RemedyNeed {
         REMEDY_UNKNOWN, /* a fact is missing, so the record stays as it is */
         REMEDY_GONE,    /* there is no fault */
@@ -74,10 +72,11 @@ bool remedy_has_lasted(const RemedyRun *run, const char *key, bool is_true, int6
 void remedies_run(const Remedy *const *table, const KafkaCluster *cluster, MrDesired *out);
 
 extern const Remedy slow_remedy, reserve_remedy, grow_remedy, replace_host_remedy,
-        level_brokers_remedy;
+        replace_machine_remedy, slow_broker_remedy, level_brokers_remedy;
 /* What the annotation for growth means before any volume is low: for new claims, and warnings. */
 void grow_prepare(const KafkaCluster *cluster);
 
 /* The table. It runs when all other parts, the probes and the health are made. */
 void remedies_desire(const KafkaCluster *cluster, MrDesired *out);
+int replace_machine_admit(const MrResource *resource, MrError *err);
 int remedies_admit(const MrResource *resource, MrError *err);

@@ -4,9 +4,9 @@
  * quota does not end that. So the rate falls by halves, with time between them. It falls faster,
  * or below the floor, only if a broker would exit otherwise.
  *
- * The request is {rate, inForce, own, growth, free, cause, claim, topics}. `growth` is that of the
- * volume before the first try, and `free` has the free bytes of each volume that has caused a try.
- * The last three are for people. */
+ * The request is {rate, inForce, users, own, growth, free, cause, claim, topics}. `users` is the
+ * set of those who are slowed, and is absent for all. `growth` is Kafka's before the first try, and
+ * `free` has the free bytes of each volume that has caused a try. The last three are for people. */
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -16,12 +16,16 @@
 #include "plugins/kafka/health/probe.h"
 #include "plugins/kafka/health/sessions.h"
 #include "rates.h"
+#include "sdk/verdict.h"
+#include "writers.h"
 
 /* The time that a volume is to have left: any, and one that is low. */
 #define HORIZON_SEC 180
 #define LOW_HORIZON_SEC 600
 /* With less, halves are too slow. */
 #define URGENT_SEC 90
+/* With less, the first step may mute a client beyond its timeout, and a later one spares nobody. */
+#define DESPERATE_SEC 45
 /* With less, the rate goes below the floor. */
 #define LAST_SEC 300
 /* A volume takes the writes to its own broker, and the replicas of about two others. */
@@ -34,8 +38,6 @@
 #define IDLE_SEC 120
 /* At the lowest rate, one large request mutes its client for almost this long. */
 #define MUTE_SEC 1200
-/* Below this rate, the full buffer of a Java producer outlasts its delivery.timeout.ms. */
-#define BUFFER_RATE ((INT64_C(32) << 20) / 120)
 
 static int64_t rate_of(const MrTree *request) {
         return mr_tree_get_int(request, "rate", 0);
@@ -70,17 +72,25 @@ static int64_t room_of(const Fill *fill) {
 
 /* --- slower */
 
-/* Quotas do not help against another program that fills the disk. */
-static bool fills_up(const RemedyRun *run, const Fill *fill) {
-        const int64_t growth = fill->growth[FILL_SECONDS], rate = rate_of(run->request);
+/* Quotas do not help against another program that fills the disk. Indexes add to the messages. */
+static int64_t growth_of(const Fill *fill) {
+        return MIN(fill->growth[FILL_SECONDS], fill->written + fill->written / 4);
+}
 
-        if (growth <= 0 || fill->is_steady || fill->written < growth / 8 || !fill->topics)
+static int64_t left_sec(const Fill *fill) {
+        return growth_of(fill) > 0 ? fill->free / growth_of(fill) : INT64_MAX;
+}
+
+static bool fills_up(const RemedyRun *run, const Fill *fill) {
+        const int64_t growth = growth_of(fill), rate = rate_of(run->request);
+
+        if (growth <= 0 || fill->is_steady || growth < fill->growth[FILL_SECONDS] / 2 ||
+            !fill->topics)
                 return false;
         if (rate == 0)
-                return fill_left_sec(fill, FILL_SECONDS) <
-                       (fill_left_sec(fill, FILL_TEN_MINUTES) / 2 < LOW_HORIZON_SEC
-                                ? horizon_of(fill)
-                                : HORIZON_SEC);
+                return left_sec(fill) < (fill_left_sec(fill, FILL_TEN_MINUTES) / 2 < LOW_HORIZON_SEC
+                                                 ? horizon_of(fill)
+                                                 : HORIZON_SEC);
         return fill->written >= rate / 4 &&
                room_of(fill) / growth < (rate > floor_of(run->cluster)
                                                  ? horizon_of(fill)
@@ -88,9 +98,14 @@ static bool fills_up(const RemedyRun *run, const Fill *fill) {
 }
 
 static int64_t next_rate(const RemedyRun *run, const Fill *fill) {
-        const int64_t rate = rate_of(run->request), growth = fill->growth[FILL_SECONDS],
+        const int64_t rate = rate_of(run->request), growth = growth_of(fill),
                       bearable = room_of(fill) / URGENT_SEC;
 
+        /* One client may have written all of it. At a third of that, it is mute for 25 seconds. */
+        if (rate == 0 && left_sec(fill) >= DESPERATE_SEC)
+                return power_below(MAX(fill->written / 5 * 3, floor_of(run->cluster)));
+        if (rate > 0 && left_sec(fill) >= DESPERATE_SEC)
+                return power_below(rate / 2);
         if (rate == 0)
                 return power_below(MAX(MIN(fill->written / 2, bearable / COPIES),
                                        MIN(floor_of(run->cluster), fill->free / URGENT_SEC)));
@@ -104,11 +119,34 @@ static const char *time_text(MrArena *arena, int64_t sec) {
                          : mr_arena_strf(arena, "%" PRId64 " minutes", sec / 60);
 }
 
-static const char *limit_text(const KafkaCluster *cluster, int64_t rate) {
+static const char *limit_text(const KafkaCluster *cluster, const MrTree *request) {
+        const MrTree *users = mr_tree_get(request, "users");
+
         return mr_arena_strf(
-                cluster->arena, "each producer is limited to %s/s on each broker%s",
-                mr_size_text(cluster->arena, rate),
-                rate < MAX(floor_of(cluster), BUFFER_RATE) ? ", so its records may expire" : "");
+                cluster->arena,
+                "%s%s limited to %s/s on each broker, and the transactions and records "
+                "of one that offers more may fail",
+                users ? mr_names_text(cluster->arena, users) : "each producer",
+                mr_tree_size(users) > 1 ? " are each" : " is",
+                mr_size_text(cluster->arena, rate_of(request)));
+}
+
+/* Once all producers are slowed, they stay so. */
+static void choose_users(const RemedyRun *run, const Fill *worst, const Fills *fills,
+                         MrTree *request) {
+        const KafkaCluster *cluster = run->cluster;
+        const int64_t before = rate_of(run->request);
+        bool is_enough =
+                worst->is_seen && rates_may_single_out(run) &&
+                (before == 0 || (mr_tree_get(request, "users") &&
+                                 left_sec(worst) >= DESPERATE_SEC && before > SLOW_RATE_MIN));
+
+        MR_EACH (fill, *fills)
+                if (is_enough && fills_up(run, fill))
+                        is_enough = writers_add(cluster, fill, room_of(fill) / LAST_SEC,
+                                                mr_tree_need_map(request, "users"));
+        if (!is_enough)
+                mr_tree_remove(request, "users");
 }
 
 static const char *obstacle_of(const KafkaCluster *cluster) {
@@ -130,17 +168,17 @@ static RemedyFinding ask(const RemedyRun *run, const Fill *worst, const Fills *f
                 worst->is_seen
                         ? mr_arena_strf(arena,
                                         "the volume %s had %s left, and these topics grew most: %s",
-                                        worst->claim,
-                                        time_text(arena, fill_left_sec(worst, FILL_SECONDS)),
+                                        worst->claim, time_text(arena, left_sec(worst)),
                                         worst->topics)
                         : mr_arena_strf(arena, "the volume %s was full", worst->claim);
 
+        choose_users(run, worst, fills, request);
         mr_tree_set_int(request, "rate", rate);
         mr_tree_set_string(request, "cause", cause);
         mr_tree_set_string(request, "claim", worst->claim);
         mr_tree_set_string(request, "topics", worst->topics);
         if (!mr_tree_get(request, "growth") && worst->is_seen)
-                mr_tree_set_int(request, "growth", worst->growth[FILL_SECONDS]);
+                mr_tree_set_int(request, "growth", growth_of(worst));
         MR_EACH (fill, *fills)
                 if (fill == worst || fills_up(run, fill))
                         mr_tree_set_int(mr_tree_need_map(request, "free"), fill->claim, fill->free);
@@ -149,9 +187,10 @@ static RemedyFinding ask(const RemedyRun *run, const Fill *worst, const Fills *f
                 mr_arena_strf(arena, "the volume %s is %s", worst->claim,
                               worst->is_seen ? "filling up" : "full"),
                 request,
-                mr_arena_strf(arena, "%s, because %s", limit_text(cluster, rate), cause),
+                mr_arena_strf(arena, "%s; %s", cause, limit_text(cluster, request)),
                 obstacle_of(cluster),
-                .is_last = rate_of(run->request) == SLOW_RATE_MIN,
+                .is_last = rate_of(run->request) == SLOW_RATE_MIN &&
+                           !mr_tree_get(run->request, "users"),
         };
 }
 
@@ -163,10 +202,12 @@ static bool has_caused_try(const RemedyRun *run, const Fill *fill) {
 
 /* A small volume may never have room for minutes of the former speed. */
 static bool has_room(const RemedyRun *run, const Fill *fill) {
+        const int64_t gained =
+                fill->free - mr_tree_get_int(mr_tree_get(run->request, "free"), fill->claim, 0);
+
         return room_of(fill) / (2 * horizon_of(fill)) >=
                        mr_tree_get_int(run->request, "growth", INT64_MAX) ||
-               fill->free - fill->size / 4 >=
-                       mr_tree_get_int(mr_tree_get(run->request, "free"), fill->claim, 0);
+               gained >= fill->size / (fill->free > fill->size / 4 * 3 ? 20 : 4);
 }
 
 /* The rate that the volume bears. Below the floor, quiet producers may only be muted. */
@@ -185,9 +226,9 @@ static void raise_to(RemedyRun *run, int64_t rate) {
         for (int64_t step = rate_of(run->request); step < rate && run->tries > 1; step *= 2)
                 run->tries--;
         mr_tree_set_int(run->request, "rate", rate);
-        run->action =
-                mr_arena_strf(run->cluster->arena, "%s, because %s", limit_text(run->cluster, rate),
-                              mr_tree_get_string(run->request, "cause") ?: "a disk was full");
+        run->action = mr_arena_strf(run->cluster->arena, "%s; %s",
+                                    mr_tree_get_string(run->request, "cause") ?: "a disk was full",
+                                    limit_text(run->cluster, run->request));
 }
 
 /* No volume needs a lower rate. The quotas end when there is room, or when they hold no producer
@@ -276,8 +317,7 @@ static RemedyFinding find(RemedyRun *run) {
                 is_any_seen |= fill->is_seen;
                 if ((awaits_reserve(run, fill) || fills_up(run, fill)) &&
                     (!worst || !fill->is_seen ||
-                     (worst->is_seen &&
-                      fill_left_sec(fill, FILL_SECONDS) < fill_left_sec(worst, FILL_SECONDS))))
+                     (worst->is_seen && left_sec(fill) < left_sec(worst))))
                         worst = fill;
                 if (mr_streq(fill->claim, mr_tree_get_string(run->request, "claim")))
                         note_for_metrics(run, fill);

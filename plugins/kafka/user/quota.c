@@ -22,7 +22,9 @@ static const MrTree *found_of(const User *user) {
         if (!rate)
                 return found;
         MrTree *own = mr_parts_own(user->out->parts, mr_tree_copy(found));
-        mr_tree_set(own, SLOW_QUOTA, mr_tree_copy(rate));
+        mr_tree_set(own, SLOW_QUOTA,
+                    mr_tree_string(rate) ? mr_tree_new_real(slowed_number(rate, 0))
+                                         : mr_tree_copy(rate));
         return own;
 }
 

@@ -93,6 +93,8 @@ const SlipCluster slip_clusters[] = {
          .is_special = true},
         {"pods-dual", SIM_KUBERNETES, 0, DUAL("4.3.1", DELETED), NODES("dual")},
         {"pods-jbod", SIM_KUBERNETES, 0, SPLIT("3.9.1", JBOD), NODES("brokers"), VOTERS},
+        {"pods-split", SIM_KUBERNETES, 0, SPLIT("4.3.1", DELETED), NODES("brokers"), VOTERS,
+         .is_special = true},
         {"pods-zookeeper", SIM_KUBERNETES, 0, ZOOKEEPER(KEPT), NODES("kafka"), NODES("zookeeper")},
         {"routes-dual", SIM_OPENSHIFT, 0, ROUTES, NODES("dual"), .is_special = true},
         {"aliases-dual", SIM_KUBERNETES, 0, DUAL("4.3.1", DELETED), NODES("dual"),

@@ -88,7 +88,8 @@ static void top_waits_for_rates_and_prints_tables(void **state) {
         assert_int_equal(type(fixture, "apply -f @/c.yaml"), CTL_OK);
         assert_int_equal(type(fixture, "top"), CTL_OK);
         assert_says(fixture->out,
-                    "BROKER   LEADERS   WRITTEN/S   MESSAGES/S   DATA   DISK   FREE   FULL IN\n"
+                    "BROKER   LEADERS   WRITTEN/S   MESSAGES/S   DATA   DISK   FREE   FULL IN   "
+                    "RESPONSE\n"
                     "0        4         1.5 KiB     0.5          -      -      -      5m");
         assert_says(fixture->out, "orders   -            -           120          -\nand 2 more\n");
         assert_says(fixture->out, "a?[2J   -       -         70    -2.5/s\n");

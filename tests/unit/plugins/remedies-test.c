@@ -71,7 +71,7 @@ static void pass(Bench *bench, int64_t sec) {
                 MrDesired out = {parts, mr_tree_new_map()};
                 if (bench->off)
                         mr_pairs_set(mr_parts_arena(parts), &resource.annotations,
-                                     REMEDIES_OFF_ANNOTATION, bench->off);
+                                     MR_REMEDIES_OFF_ANNOTATION, bench->off);
                 bench->cluster =
                         (KafkaCluster){&resource, NULL, facts, parts, mr_parts_arena(parts)};
                 remedies_run((const Remedy *[]){&tape, NULL}, &bench->cluster, &out);

@@ -166,7 +166,7 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
                              kafka_message(request->api)->name, mr_error_text(&call->failure.err));
         else if ((request->check ?: kafka_failure_check)(call->response, &call->failure) < 0)
                 call->response = mr_tree_free(call->response);
-        return 0;
+        return process->id < 64 && (sim->kafka->slow_ids >> process->id & 1) ? 2 * SIM_SEC : 0;
 }
 
 static void reply(Sim *sim _unused_, void *data) {

@@ -56,6 +56,7 @@ typedef struct SimDisk {
         bool is_offline;   /* it fails, and keeps its data */
         bool is_broken;    /* it is offline for good */
         bool lacks_room;   /* it is tied to a machine that no pod fits on */
+        bool is_stranded;  /* it is tied to a machine that takes no pod */
         bool is_deletable; /* the user's last word on it was `deleteClaim: true` */
         bool is_given_up;  /* the user has accepted its loss */
         bool is_released;  /* the user lets it go, but wants what is set aside to count */
@@ -228,6 +229,7 @@ struct SimKafka {
         int64_t n_serials;
         size_t n_acknowledged;
         bool checks_service, checks_truth;
+        uint64_t slow_ids;    /* a bit for each broker that takes two seconds to answer */
         uint64_t fault_usec;  /* of the last fault; 0: the user has asked for something since */
         uint64_t served_usec; /* when clients last got all that they need */
         SimOutage outage;
@@ -309,6 +311,8 @@ void sim_kubernetes_prune(Sim *sim);
 void sim_kubernetes_annotate(Sim *sim, const char *node, const char *annotation); /* its set */
 /* pods.c: the user deletes a pod, and so gives up its claims that are being deleted. */
 void sim_kubernetes_delete_pod(Sim *sim, const char *name);
+/* Its pod ends and its disks are stranded, or with `is_back` no longer. */
+void sim_kubernetes_strand(Sim *sim, const char *node, bool is_back);
 void sim_kubernetes_scale_down(Sim *sim, const char *node); /* its set, to 0 */
 /* kubernetes.c. A neighbour begins to act on a node, or with NULL on all. sim_kafka_heal() ends
  * that.

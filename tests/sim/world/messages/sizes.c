@@ -63,6 +63,9 @@ char *sizes_refuse_claim(const SimKafka *kafka, const char *name) {
         if (!claim || object_is_deleted(claim))
                 return mr_strf("persistentvolumeclaim \"%s\" %s", name,
                                claim ? "is being deleted" : "not found");
+        if (disk >= 0 && kafka->disks.items[disk]->is_stranded)
+                return mr_strdup("0/3 nodes are available: 3 node(s) didn't match "
+                                 "PersistentVolume's node affinity.");
         return disk >= 0 && kafka->disks.items[disk]->lacks_room
                        ? mr_strdup("0/4 nodes are available: 1 Insufficient memory, 3 node(s) "
                                    "didn't match PersistentVolume's node affinity.")
@@ -111,4 +114,16 @@ void sizes_report(const SimKafka *kafka, const MrTree *pod, MrTree *status) {
         MrTree *condition = tree_add_named(status, "conditions", "type", "PodResizePending");
         mr_tree_set_string(condition, "status", "True");
         mr_tree_set_string(condition, "reason", refusal_for(kafka, pod));
+}
+
+void sim_kubernetes_strand(Sim *sim, const char *node, bool is_back) {
+        _cleanup_free_ char *pod = mr_strf("%s-0", node);
+
+        SIM_EACH (disk, sim->kafka->disks)
+                if (!disk->is_gone && mr_streq(disk->node, node))
+                        disk->is_stranded = !is_back;
+        if (!is_back) {
+                sim_kafka_take_down(sim, node, false);
+                sim_kubernetes_delete_pod(sim, pod);
+        }
 }

@@ -10,6 +10,7 @@
 struct SimWatch {
         MrPlatform platform;
         SimServe serve;
+        const char *lost_machine;
         MrTree *lost;         /* "NS/KIND" → null */
         SimRequests *refused; /* the client of platform.watches, which has only those kinds */
 };
@@ -151,7 +152,27 @@ void sim_watch_drop(SimWatch *watch, const char *kind, const char *name) {
         cache_drop(&watch->platform.cache, api_kind_of_manifest(kind), "default", name);
 }
 
+void sim_watch_find_machine(SimWatch *watch, const char *lost_machine) {
+        watch->lost_machine = lost_machine;
+}
+
+/* Stands in for observe/stranded.c, because the model has no Nodes. */
+static void note_lost_machine(SimWatch *watch) {
+        Cache *cache = &watch->platform.cache;
+
+        for (size_t i = 0; watch->lost_machine && i < cache->n; i++) {
+                Object *pod = cache->items[i];
+                if (!mr_tree_get(pod->state, "tied") ||
+                    mr_streq(pod->lost_machine, watch->lost_machine))
+                        continue;
+                free(pod->lost_machine);
+                pod->lost_machine = mr_strdup(watch->lost_machine);
+                cache_touch(cache, pod);
+        }
+}
+
 void sim_watch_observe(SimWatch *watch, MrObservation *last, MrObservation *ret) {
+        note_lost_machine(watch);
         if (last)
                 *ret = (MrObservation){.found = TAKE(last->found),
                                        .nodes = TAKE(last->nodes),

@@ -17,6 +17,8 @@ void sim_watch_forget(SimWatch *watch);
 /* The platform says that Strimzi could run here. So a hand-back stops the nodes; its later steps
  * are not imitated. */
 void sim_watch_allow_hand_back(SimWatch *watch);
+/* What the daemon finds out about stranded disks, as Object.lost_machine. */
+void sim_watch_find_machine(SimWatch *watch, const char *lost_machine);
 void sim_watch_use_aliases(SimWatch *watch);
 void sim_watch_set_release(SimWatch *watch, const char *minor);
 void sim_watch_set_launcher(SimWatch *watch, const char *image);

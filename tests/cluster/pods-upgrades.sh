@@ -31,7 +31,8 @@ owners() {
 }
 upgraded() {
         check "no step of the upgraded daemon has failed" has_not_failed
-        check "every object names its owner" prints "Kafka/default/my-cluster Kafka/default/other" owners
+        check "every object names its owner" \
+                prints "Kafka/default/my-cluster Kafka/default/other$(! has_workers || echo " KafkaBridge/default/b KafkaConnect/default/c")" owners
 }
 
 for commit in $commits; do

@@ -73,10 +73,12 @@ applications_of() { # CLUSTER
 
 # --- a worker and a bridge
 
+# In 0.9, no pod starts with a password for JMX.
 workers_of_other() {
-        ! on_hosts || bridge_install >&2
-        object KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'other-kafka-bootstrap:19092', $heap, $(group c), config: {$light, db.password: words},
-                jmxOptions: {authentication: {type: password}}}" | sed 's/jvmOptions: {/&javaSystemProperties: [{name: db.password, value: words}], /'
+        local jmx=
+        ! on_hosts || { bridge_install >&2 && jmx=", jmxOptions: {authentication: {type: password}}"; }
+        object KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'other-kafka-bootstrap:19092', $heap, $(group c), config: {$light, db.password: words}
+                $jmx}" | sed 's/jvmOptions: {/&javaSystemProperties: [{name: db.password, value: words}], /'
         object KafkaBridge b "spec: {bootstrapServers: 'other-kafka-bootstrap:19095', $heap, http: {port: 8090},
                 authentication: {type: scram-sha-512, username: other-shop, passwordSecret: {secretName: other-shop, password: password}}}"
 }
@@ -86,7 +88,7 @@ check_workers() {
         check "the worker and the bridge are ready" workers_are_ready
         check "the bridge still serves its client" bridge_serves
         check "the worker gets the advice to read only committed messages" gets kafkaconnect/c 'any(.status.conditions[]; .message // "" | test("read_committed"))'
-        check "the worker's JMX port still admits other machines" jmx_is_open
+        ! on_hosts || check "the worker's JMX port still admits other machines" client timeout 10 bash -c ': >/dev/tcp/h1/9999'
         on_hosts || check "the bridge gets no NetworkPolicy" is_absent kubectl get networkpolicy b-bridge
         if on_hosts; then
                 local old=$(processes | grep ^c-connect)
@@ -95,10 +97,6 @@ check_workers() {
                 check "Java reads the file with the password" says java.options h1 cat "/proc/$(property connect@c-connect-0 MainPID)/cmdline"
         fi
         must "the worker and the bridge are deleted" res delete kafkaconnect/c kafkabridge/b
-}
-jmx_is_open() {
-        on_hosts || { kubectl get networkpolicy c-connect -o json | jq -e '.spec.ingress[] | select(.ports[0].port == 9999) | .from == null' && return; }
-        client timeout 10 bash -c ': >/dev/tcp/h1/9999'
 }
 
 # --- what must stay

@@ -267,7 +267,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: "Producers of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} are slowed: {{ $labels.claim }} has {{ $value | humanizeDuration }} left, and these topics grow most: {{ $labels.topics }}"
-        runbook_url: file:///usr/share/doc/millrace/manual/slowed-producers.md#what-to-do
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-disk-is-nearly-full
     - alert: MillraceBrokerSlow
       # Fires when a broker has answered much slower than its peers for over a minute.
       expr: max without (instance, pod) (millrace_node_slow) == 1
@@ -275,7 +275,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "Broker {{ $labels.node_id }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is slow, and holds up writes with acks=all"
-        runbook_url: file:///usr/share/doc/millrace/manual/remedies.md#a-slow-broker
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#one-broker-is-slow
     - alert: MillraceDiskLow
       # Fires when less than 15% of a disk is free.
       # Replaces Strimzi's `KafkaRunningOutOfSpace`.

@@ -177,25 +177,27 @@ static MrTree *essence_of(const MrTree *request) {
         return essence;
 }
 
+static bool is_requested(const Remote *remote, const MrTree *requests) {
+        const MrTree *request = mr_tree_get(requests, remote->name);
+        _cleanup_(mr_tree_freep) MrTree *essence = essence_of(request);
+
+        return mr_tree_equal(essence, remote->request) &&
+               mr_tree_equal(mr_tree_get(request, "access"), remote->access);
+}
+
 /* A result of another system, or of other credentials, must not cause a write. */
 void system_follow_remotes(System *system, const Desire *desire) {
         const MrTree *requests = mr_parts_notes(desire->parts)->remote;
         _cleanup_(mr_tree_freep) MrTree *known = mr_tree_new_map();
         bool is_same = true;
 
-        LIST_EACH (Remote, remote, &system->remotes) {
-                const MrTree *request = mr_tree_get(requests, remote->name);
-                _cleanup_(mr_tree_freep) MrTree *essence = essence_of(request);
-                if (mr_tree_equal(essence, remote->request) &&
-                    mr_tree_equal(mr_tree_get(request, "access"), remote->access)) {
-                        mr_tree_set(known, remote->name, NULL);
-                        continue;
-                }
-                is_same = false;
-                remote_free(remote);
-        }
         LIST_EACH (Remote, remote, &system->remotes)
-                if (is_same)
+                if (is_requested(remote, requests))
+                        mr_tree_set(known, remote->name, NULL);
+                else
+                        is_same = false;
+        if (is_same)
+                LIST_EACH (Remote, remote, &system->remotes)
                         begin_write(remote,
                                     mr_tree_get(mr_tree_get(requests, remote->name), "changes"));
         MR_TREE_EACH (request, requests) {
@@ -211,6 +213,9 @@ void system_follow_remotes(System *system, const Desire *desire) {
                 list_append(&system->remotes, &remote->entry);
                 workqueue_wake(system->tenants->queue);
         }
+        LIST_EACH (Remote, remote, &system->remotes)
+                if (!is_same && !is_requested(remote, requests))
+                        remote_free(remote);
 }
 
 /* Returns false while a tenant of that system may be missing. A refused one counts too. */

@@ -19,7 +19,6 @@
 #include "reconcile/readiness.h"
 #include "reconcile/report/worst.h"
 #include "reconcile/secrets/left.h"
-#include "sdk/fact-list.h"
 #include "store/disk.h"
 
 /* How long the documents of one `kubectl apply` or `kubectl delete` may take to arrive. */
@@ -120,25 +119,13 @@ static void warn_of_state(const Engine *engine, Desire *desire) {
                               store_known_fault(engine->args.store));
 }
 
-/* Those that the operand asks for in MrNotes. */
-static int request_discards(Engine *engine, const Tracked *tracked, const Desire *desire,
-                            MrError *err) {
-        int r = 0;
-
-        MR_EACH (one, mr_parts_notes(desire->parts)->discards)
-                if (r >= 0 && review_may_act(engine->review, tracked))
-                        r = requests_start_empty(engine->requests, tracked->ns, one->key,
-                                                 one->value, err);
-        return r < 0 ? r : 0;
-}
-
 static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
         Tracked *tracked = pass->tracked;
 
         int r = records_inherit(&engine->records, tracked, pass->desire, pass->facts, err);
         if (r > 0)
                 workqueue_add(tracked, 0, "its nodes were started by an earlier version");
-        r = r ?: request_discards(engine, tracked, pass->desire, err);
+        r = r ?: requests_of_notes(engine->requests, tracked->ns, pass->desire, err);
         if (r != 0)
                 return r < 0 ? r : PASS_WAITS;
         system_follow_cluster(engine->tenants, tracked, pass->desire, pass->facts);

@@ -1,8 +1,10 @@
 #include <assert.h>
 #include <string.h>
 
+#include "internal/tenant-notes.h"
 #include "private.h"
 #include "reconcile/order/stops.h"
+#include "sdk/fact-list.h"
 
 Requests *requests_new(const EngineArgs *args, ResourceCache *cache, Observer *observer,
                        WorkQueue *queue, NodeRecords *records) {
@@ -129,4 +131,13 @@ int requests_discard(Requests *requests, const char *ns, const char *node, const
                         "no node %s has data, so there is nothing to discard; check the name",
                         node);
         return requests_submit(requests, MR_RECORD_DISCARD, ns, node, reason, err);
+}
+
+int requests_of_notes(Requests *requests, const char *ns, const Desire *desire, MrError *err) {
+        int r = 0;
+
+        MR_EACH (one, mr_parts_notes(desire->parts)->discards)
+                if (r >= 0)
+                        r = requests_start_empty(requests, ns, one->key, one->value, err);
+        return r < 0 ? r : 0;
 }

@@ -60,3 +60,6 @@ void requests_forget_annotations(Requests *requests, const MrResource *deleted);
 /* What the annotation ANNOTATION_DISCARD asks for. */
 int requests_start_empty(Requests *requests, const char *ns, const char *node, const char *reason,
                          MrError *err) _must_check_;
+/* Does that for the `discards` of MrNotes. An operand asks for none during a pause or a review. */
+int requests_of_notes(Requests *requests, const char *ns, const Desire *desire,
+                      MrError *err) _must_check_;

@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "internal/certificates.h"
 #include "internal/remote.h"
 #include "sdk/fact-list.h"
 #include "sdk/java-properties.h"
